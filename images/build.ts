@@ -1,6 +1,6 @@
 // make image: node images/build.ts BASE [MANIFEST] [DISTRIBUTION]
 import { relative } from 'node:path'
-import { ROOT } from '../lab/site.ts'
+import { ROOT } from '../tooling/paths.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
 import { distributionNamed, packParts, putBeside } from './pack.ts'
 import { main, say } from './step.ts'

@@ -2,7 +2,7 @@
 // anything that two machines must not share.
 import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../lab/command.ts'
+import { $ } from '../tooling/command.ts'
 import { run } from './step.ts'
 
 export interface InstalledPackage {

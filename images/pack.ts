@@ -20,9 +20,9 @@ import {
   readIndex,
 } from '../agent/src/cli/image/packed.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from '../lab/command.ts'
-import { ensurePrograms } from '../lab/programs.ts'
-import { ROOT } from '../lab/site.ts'
+import { $ } from '../tooling/command.ts'
+import { ROOT } from '../tooling/paths.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 import { CACHE, run, say, writeSums } from './step.ts'
 
 /** An entry of offline.yml. Without a recipe or a program, it cannot be packed. */

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path'
 import { readPacked } from '../agent/src/cli/image/packed.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { withPrivateFolder } from '../agent/src/shared/sys/files.ts'
-import { ensurePrograms } from '../lab/programs.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 import { run } from './step.ts'
 
 export interface PackedPackage {

@@ -11,9 +11,9 @@ import {
 } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { $ } from '../lab/command.ts'
 import { SERVICE_UNITS } from '../lab/image.ts'
-import { ROOT } from '../lab/site.ts'
+import { $ } from '../tooling/command.ts'
+import { ROOT } from '../tooling/paths.ts'
 import type { BaseImage } from './base/base-image.ts'
 import { run, say } from './step.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pipeline } from 'node:stream/promises'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { ROOT } from '../lab/site.ts'
+import { ROOT } from '../tooling/paths.ts'
 
 export const CACHE = join(ROOT, '.cache/image')
 export const DIST = join(ROOT, 'dist')

@@ -16,9 +16,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { PROGRAMS } from '../agent/src/cli/common/program-digest.ts'
 import { AGENT_SOCKET } from '../agent/src/cluster/node/live-inventory.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
+import { say } from '../tooling/say.ts'
 import type { NodeDescription } from './node.ts'
-import { say } from './say.ts'
 import { type Lab, ROOT } from './site.ts'
 
 const DIST = join(ROOT, 'dist')

@@ -1,7 +1,7 @@
 // Lists, creates, starts, awaits and removes a lab's containers. Everything goes through docker's
 // own client.
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
 import { giveIdentity, makeIdentity } from './keys.ts'
 import { createArguments, type NodeDescription, optionsDigest } from './node.ts'
 import {

@@ -4,9 +4,9 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from './command.ts'
-import { ensurePrograms, hasProgram, isRoot } from './programs.ts'
-import { say } from './say.ts'
+import { $ } from '../tooling/command.ts'
+import { ensurePrograms, hasProgram, isRoot } from '../tooling/programs.ts'
+import { say } from '../tooling/say.ts'
 import { ROOT } from './site.ts'
 
 const START_DEADLINE_MS = 45_000

@@ -1,10 +1,10 @@
 // The environments of `make up`. A new lab gets them packed; in a running lab a node builds them.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
+import { say } from '../tooling/say.ts'
 import type { NodeDescription } from './node.ts'
 import { copyPacked, packedFile, packedFor } from './packed.ts'
-import { say } from './say.ts'
 import { ROOT } from './site.ts'
 
 export const LAB_ENVIRONMENT = 'demo'

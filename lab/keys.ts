@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 import type { NodeDescription } from './node.ts'
-import { ensurePrograms } from './programs.ts'
 import type { Lab } from './site.ts'
 
 /** The key pair that logs in as root and as ops on every node. */

@@ -1,6 +1,6 @@
 // Links between nodes, cut or made lossy by nftables inside the nodes' own network namespaces.
 // Loss only: delay and reordering need a scheduler that some kernels lack.
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
 
 /** What a link's end is: a container, by its name. */
 export type End = string

@@ -1,7 +1,7 @@
 // The network of a lab: a docker bridge of its own with IPv4 and IPv6 and fixed addresses.
 import { networkInterfaces } from 'node:os'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
 import { LABEL_PROJECT, LABEL_RUN, type Lab, PROJECT } from './site.ts'
 
 export interface Network {

@@ -5,10 +5,10 @@ import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { builderDigest, packParts } from '../images/pack.ts'
+import { $ } from '../tooling/command.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 import { labDistribution } from './agents.ts'
-import { $ } from './command.ts'
 import type { NodeDescription } from './node.ts'
-import { ensurePrograms } from './programs.ts'
 import { ROOT } from './site.ts'
 
 const MAIN = join(ROOT, 'agent/src/bin/cli.ts')

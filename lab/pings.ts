@@ -4,7 +4,7 @@
 // are busy with the mesh.
 import { createInterface } from 'node:readline'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
 
 const INTERFACE = 'cos0'
 const PING_LIMIT_SECONDS = 5

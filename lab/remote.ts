@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { quoteWord, quoteWords } from '../agent/src/engine/connection/quote.ts'
-import { $ } from './command.ts'
+import { $ } from '../tooling/command.ts'
 import type { NodeDescription } from './node.ts'
 import { type Lab, ROOT } from './site.ts'
 

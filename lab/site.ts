@@ -2,9 +2,10 @@
 // its own.
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
+import { ROOT } from '../tooling/paths.ts'
 
-export const ROOT = resolve(import.meta.dirname, '..')
+export { ROOT }
 
 /** Two checkouts on one machine must not touch each other's nodes, so the path is in the name. */
 const projectOf = (checkout: string): string =>

@@ -4,6 +4,8 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { ClusterError } from '../agent/src/shared/errors.ts'
+import { $ } from '../tooling/command.ts'
+import { say } from '../tooling/say.ts'
 import {
   awaitMembers,
   ensurePackage,
@@ -15,7 +17,6 @@ import {
   Operator,
   putSeed,
 } from './agents.ts'
-import { $ } from './command.ts'
 import {
   awaitRunning,
   type Container,
@@ -39,7 +40,6 @@ import { ensureNetwork } from './network.ts'
 import { describeNode, type NodeDescription, optionsDigest } from './node.ts'
 import { awaitPings, pingAll } from './pings.ts'
 import { setUpRemote } from './remote.ts'
-import { say } from './say.ts'
 import { configureServices, runSelftest } from './services.ts'
 import { type Lab, makeLab, ROOT, RUN_UP } from './site.ts'
 

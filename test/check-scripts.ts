@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ensurePrograms } from '../lab/programs.ts'
 import { ROOT } from '../lab/site.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 import { ensurePythonTools } from './python-tools.ts'
 
 const FOLDERS = [

@@ -16,11 +16,6 @@ export interface SuiteOptions {
 export interface WholeSuiteOptions extends SuiteOptions {
   /** Every test of the suite runs only in `make campaign`. */
   campaign?: boolean
-  /**
-   * The folders whose change makes this file due in the ledger; by default the whole product. The
-   * ledger reads the list from the source, so it must hold string literals.
-   */
-  covers?: readonly string[]
 }
 
 export interface Suite {
@@ -71,7 +66,7 @@ export function suite(name: string, options: WholeSuiteOptions = {}): Suite {
 }
 
 /** A suite that needs nodes. */
-export function labSuite(name: string, options: WholeSuiteOptions): Suite {
+export function labSuite(name: string, options: WholeSuiteOptions = {}): Suite {
   const timeoutMs = options.timeoutMs ?? LAB_TIMEOUT_MS
   return makeSuite(name, { ...options, timeoutMs }, async (test) => {
     for (const hook of labFailureHooks) await hook(test)

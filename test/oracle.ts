@@ -1,9 +1,9 @@
 // The Ansible that tests compare with: test/NAME-requirements.txt, in a virtual environment.
 import { mkdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { $ } from '../lab/command.ts'
-import { ensurePrograms } from '../lab/programs.ts'
 import { ROOT } from '../lab/site.ts'
+import { $ } from '../tooling/command.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 
 /** Installs it if it is missing or outdated, and returns the folder of its programs. */
 export async function installOracle(name: 'oracle' | 'oracle-2.14'): Promise<string> {

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ensurePrograms } from '../lab/programs.ts'
 import { ROOT } from '../lab/site.ts'
+import { ensurePrograms } from '../tooling/programs.ts'
 
 const TOOLS = join(ROOT, '.cache/python-tools')
 const REQUIREMENTS = join(ROOT, 'test/python-requirements.txt')

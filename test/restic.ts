@@ -1,9 +1,9 @@
 // Installs the nodes' version of restic from conda-forge, below .cache.
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../lab/command.ts'
 import { buildHere } from '../lab/packed.ts'
 import { ROOT } from '../lab/site.ts'
+import { $ } from '../tooling/command.ts'
 
 const VERSION = '0.18'
 const FOLDER = join(ROOT, `.cache/restic-${VERSION}`)

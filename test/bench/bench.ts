@@ -2,7 +2,7 @@
 // the same end state.
 import { join } from 'node:path'
 import { ClusterError } from '../../agent/src/shared/errors.ts'
-import { say } from '../../lab/say.ts'
+import { say } from '../../tooling/say.ts'
 import { type Started, startNodes } from '../lab/nodes.ts'
 import { measure } from './measure.ts'
 import { type Job, LOGINS, OURS, ownCommand, type Peer, preparePeers, versions } from './peers.ts'

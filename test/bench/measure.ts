@@ -1,7 +1,7 @@
 // What one process costs, by measure.py.
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import type { Cost } from './report.ts'
 
 export async function measure(

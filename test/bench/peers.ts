@@ -2,9 +2,9 @@
 // environment of its own; and logins that do nothing.
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
+import { ensurePrograms } from '../../tooling/programs.ts'
 
 const BENCH = join(ROOT, 'test/bench')
 const BUNDLE = join(ROOT, 'dist/cluster-os.mjs')

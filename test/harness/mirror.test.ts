@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { findMirror } from '../../lab/mirror.ts'
+import { findMirror } from '../../tooling/mirror.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('harness/mirror')

@@ -25,8 +25,8 @@ import { type Manifest, packageDifferences, pinsOf } from '../../images/manifest
 import { builderDigest } from '../../images/pack.ts'
 import { PACKER_ENV, prepareBuild } from '../../images/packer.ts'
 import { billOfMaterials } from '../../images/sbom.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
+import { ensurePrograms } from '../../tooling/programs.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('images/build', { timeoutMs: 480_000 })

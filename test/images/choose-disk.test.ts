@@ -13,8 +13,8 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { chosen } from '../../tasks/netboot/commands/machines.ts'
+import { ensurePrograms } from '../../tooling/programs.ts'
 import { suite } from '../harness.ts'
 
 const test = suite('images/choose-disk', { timeoutMs: 120_000 })

@@ -3,22 +3,13 @@
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, loggedSince, membersOn, namesOn, until, untilAllList } from './agents.ts'
+import { loggedSince, membersOn, namesOn, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-const test = labSuite('lab/admission', {
-  campaign: true,
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/gossip',
-    'agent/src/cluster/identity',
-    'agent/src/cluster/node',
-    'agent/src/cluster/protocol',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/admission', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 5
 const FOLDER = '/var/lib/cluster-os'
@@ -33,7 +24,7 @@ test.before(async () => {
   const seed = operator.seed('nodes')
   await Promise.all(nodes(1, 2, 3).map((one) => installAgent(one.container, deb, seed)))
   await Promise.all(nodes(4, 5).map((one) => installAgent(one.container, deb)))
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3))
 })
 
 test.after(async () => {
@@ -61,19 +52,13 @@ async function wipe(one: TestNode): Promise<void> {
 function untilLogged(one: TestNode, sinceS: number, words: string): Promise<number> {
   return until(
     `${one.name} says ${words}`,
-    DEADLINE_MS,
     async () => (await loggedSince(one, sinceS, words)).length > 0,
   )
 }
 
 function untilDoctor(one: TestNode, words: RegExp): Promise<number> {
   const ask = () => one.read('cluster-os doctor || true')
-  return until(
-    `${one.name}'s doctor tells ${words}`,
-    DEADLINE_MS,
-    async () => words.test(await ask()),
-    ask,
-  )
+  return until(`${one.name}'s doctor tells ${words}`, async () => words.test(await ask()), ask)
 }
 
 /** The agent's clock is off by `days` from its next start on. */
@@ -100,17 +85,17 @@ for (const days of [TEN_YEARS, -TEN_YEARS]) {
     const sinceS = Date.now() / 1000
     await setClockOff(node(4), days)
     await join(node(4), operator.seed(`joiner-${where}`))
-    await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
+    await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4))
     await assertClock(node(4), days)
     await join(node(5), operator.seed(`beside-${where}`))
-    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
     await node(4).read('systemctl restart cluster-os')
-    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+    await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
     for (const one of nodes(1, 2, 3)) {
       assert.deepEqual(await loggedSince(one, sinceS, 'is \\(revoked\\|quarantined\\)'), [])
     }
     await Promise.all(nodes(4, 5).map(wipe))
-    await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
+    await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3))
   })
 }
 
@@ -124,12 +109,12 @@ test('a member whose clock is behind takes no seed that expired before others we
   const seed = operator.seed('short', ['--expires', '1s'])
   await pause(systemClock, 2000)
   await join(node(5), operator.seed('later'))
-  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5))
   // A second member signs a few seconds later, and a date is trusted once two have signed.
   await pause(systemClock, 6000)
   await setClockOff(node(3), -TEN_YEARS)
   await node(3).read('systemctl restart cluster-os')
-  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 5), nodes(1, 2, 3, 5))
   await untilDoctor(node(3), /members have signed on/)
   await join(node(4), seed)
   await untilDoctor(node(4), /expired/)
@@ -140,7 +125,7 @@ test('a member whose clock is behind takes no seed that expired before others we
   await Promise.all(nodes(4, 5).map(wipe))
   await setClockOff(node(3), 0)
   await node(3).read('systemctl restart cluster-os')
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3))
 })
 
 /** What each of the nodes holds, as one number: the same where they agree. */
@@ -160,11 +145,7 @@ test('a seed that was taken back lets nobody in, and its node says so', async ()
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${'base64 -d > /root/r && cluster-os statement add /root/r'}`
   assert.match(put.stdout, /accepted/)
-  await until(
-    'all know',
-    DEADLINE_MS,
-    async () => new Set(await viewsOn(nodes(1, 2, 3))).size === 1,
-  )
+  await until('all know', async () => new Set(await viewsOn(nodes(1, 2, 3))).size === 1)
   await join(node(4), seed)
   await untilDoctor(node(4), /seed of this node was revoked/)
   for (const one of nodes(1, 2, 3)) {
@@ -187,7 +168,7 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
     untilLogged(node(4), sinceS, `${words}.*${node(3).ipv4}`),
   ])
   for (const one of nodes(1, 2, 3, 4)) {
-    await until(`${one.name} lists it as quarantined`, DEADLINE_MS, async () =>
+    await until(`${one.name} lists it as quarantined`, async () =>
       (await membersOn(one)).some((member) => member.id === id && member.state === 'quarantined'),
     )
   }
@@ -195,7 +176,7 @@ test('a copied disk is named on both machines, and a seed of its own ends it', a
   await wipe(node(4))
   await join(node(4), operator.seed('own'))
   await node(3).read('systemctl restart cluster-os')
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4))
   assert.match(await node(3).read('cluster-os doctor'), /no problems found/)
 })
 

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict'
 import type { MemberView } from '../../agent/src/cluster/node/member-view.ts'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
 import { runTime } from '../../agent/src/cluster/reconciler/reports/run-id.ts'
-import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import type { TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-/** For any condition in a lab. It only ends a test that hangs; `make bench` measures speed. */
+/** For a request or a program that has a timeout of its own. It only ends a test that hangs. */
 export const DEADLINE_MS = 120_000
 
 /** Straight from the socket: the command line takes ten times as long to start. */
@@ -54,41 +54,10 @@ export async function areLed(nodes: readonly TestNode[]): Promise<boolean> {
   )
 }
 
-/** Waits for a condition, and returns the milliseconds taken. On timeout, reports `state`. */
-export async function until(
-  what: string,
-  limitMs: number,
-  condition: () => Promise<boolean>,
-  state: () => Promise<string> = () => Promise.resolve(''),
-): Promise<number> {
-  const startMs = performance.now()
-  while (!(await condition())) {
-    if (performance.now() - startMs > limitMs) {
-      throw new Error(`not within ${limitMs} ms: ${what}; ${await state()}`)
-    }
-    await pause(systemClock, 300)
-  }
-  return performance.now() - startMs
-}
-
-/**
- * Waits on the node itself until a command succeeds there: ten questions a second from outside take
- * a third of the processors, which what is waited for may need.
- */
-export async function untilThere(one: TestNode, limitMs: number, command: string): Promise<void> {
-  const latest = `$(($(date +%s) + ${Math.ceil(limitMs / 1000)}))`
-  const isLate = '[ "$(date +%s)" -gt "$latest" ]'
-  const script = `latest=${latest}; until ${command}; do ${isLate} && exit 1; sleep 0.2; done`
-  const { exitCode, stderr } = await one.sh(script)
-  if (exitCode !== 0)
-    throw new Error(`not within ${limitMs} ms on ${one.name}: ${command} ${stderr}`)
-}
-
 /** Waits until each of the nodes lists just these as alive. */
 export function untilAllList(
   nodes: readonly TestNode[],
   listed: readonly TestNode[],
-  limitMs: number,
 ): Promise<number> {
   const wanted = listed
     .map(({ name }) => name)
@@ -97,7 +66,6 @@ export function untilAllList(
   const seen = () => Promise.all(nodes.map(async (node) => (await namesOn(node)).join()))
   return until(
     `all list ${wanted}`,
-    limitMs,
     async () => (await seen()).every((names) => names === wanted),
     async () => (await seen()).map((names, at) => `${nodes[at]?.name}: ${names}`).join('; '),
   )

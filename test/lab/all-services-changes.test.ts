@@ -8,11 +8,7 @@ import { lostNodeTests } from './acceptance/lost-node.ts'
 import { workflowTests } from './acceptance/workflows.ts'
 import { assertNothingPending } from './costs.ts'
 
-const test = labSuite('lab/all-services-changes', {
-  covers: ['agent', 'tasks', 'examples'],
-  timeoutMs: 1_700_000,
-  campaign: true,
-})
+const test = labSuite('lab/all-services-changes', { timeoutMs: 1_700_000, campaign: true })
 const lab = new ServicesLab()
 
 test.before(() => lab.start())

@@ -24,10 +24,7 @@ import { portTests } from './acceptance/ports.ts'
 import { assertNothingPending } from './costs.ts'
 import { selftest } from './health.ts'
 
-const test = labSuite('lab/all-services', {
-  covers: ['agent', 'tasks', 'examples'],
-  timeoutMs: 1_700_000,
-})
+const test = labSuite('lab/all-services', { timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
 
 test.before(() => lab.start())

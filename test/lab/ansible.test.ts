@@ -3,18 +3,15 @@
 import assert from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { pingAll } from '../../lab/pings.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { ensureAnsible } from '../oracle.ts'
 import { runSite, SITE } from './engine.ts'
 import { LAB_LIMIT_MS, type Ran, type Started, startNodes } from './nodes.ts'
 
-const test = labSuite('lab/ansible', {
-  covers: ['agent/src/engine', 'playbooks', 'tasks/wireguard'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/ansible', { timeoutMs: LAB_LIMIT_MS })
 
 const PAIR = 2
 

@@ -6,14 +6,11 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/apt', {
-  covers: ['agent/src/engine/executor', 'agent/src/engine/modules', 'agent/src/engine/run'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/apt', { timeoutMs: LAB_LIMIT_MS })
 
 let started: Started
 let node: TestNode
@@ -50,16 +47,16 @@ test('apt goes on to its end when the run is stopped', async () => {
   const run = spawn(process.execPath, [join(ROOT, 'agent/src/bin/cli.ts'), ...install('slow')], {
     stdio: 'ignore',
   })
-  await untilThere(node, DEADLINE_MS, 'test -e /run/slow.began')
+  await untilThere(node, 'test -e /run/slow.began')
   run.kill('SIGTERM')
   assert.deepEqual(await once(run, 'exit'), [143, null])
   await node.read('touch /run/slow.go')
-  await untilThere(node, DEADLINE_MS, `${stateOf('slow')} | grep -q 'ok installed'`)
+  await untilThere(node, `${stateOf('slow')} | grep -q 'ok installed'`)
   assert.equal(await node.read('wc -l < /run/slow.began'), '1')
 })
 
 test('a dpkg that was killed is repaired by the next installation', async () => {
-  await untilThere(node, DEADLINE_MS, '! pgrep -x apt-get')
+  await untilThere(node, '! pgrep -x apt-get')
   await node.read(`setsid dpkg -i /srv/broken.deb >/dev/null 2>&1 &
     until test -e /run/broken.began; do sleep 0.1; done; pkill -KILL -s $!; touch /run/broken.go /run/next.go`)
   assert.match((await node.sh('apt-get install -y /srv/next.deb')).stderr, /dpkg was interrupted/)

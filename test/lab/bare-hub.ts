@@ -2,8 +2,8 @@
 // and start notebooks in SLURM jobs on that node. The paths are those of hub.yaml.in.
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { copyPacked, PACKED, packedFor } from '../../lab/packed.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import type { TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
 const ROLE = '/usr/share/cluster-os/tasks/jupyterhub'
 const FILES = `import accounts, json, pathlib
@@ -44,6 +44,6 @@ export async function startBareHub(node: TestNode): Promise<string> {
     systemd-run --unit hub --uid hub --working-directory /state -E PATH=$prefix/bin:/usr/bin \\
       -E PYTHONPATH=/config $prefix/bin/jupyterhub -f /config/jupyterhub_config.py \\
       --JupyterHub.hub_connect_url=http://127.0.0.1:8081`)
-  await untilThere(node, DEADLINE_MS, "curl -fsk --noproxy '*' https://127.0.0.1:8443/hub/health")
+  await untilThere(node, "curl -fsk --noproxy '*' https://127.0.0.1:8443/hub/health")
   return `https://${node.ipv4}:8443`
 }

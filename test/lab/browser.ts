@@ -1,8 +1,8 @@
 // A user of the hub in headless Chromium, which can resolve no name and so calls nobody.
 import { join } from 'node:path'
 import { type Browser, chromium, type Page } from 'playwright-core'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { ROOT } from '../../lab/site.ts'
+import { ensurePrograms } from '../../tooling/programs.ts'
 import { CONVERGED_MS } from './cluster.ts'
 
 /** `rules`: for Chromium's resolver, before the one that refuses all names. */

@@ -5,11 +5,11 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 
-const test = labSuite('lab/build', { covers: ['agent'], timeoutMs: 300_000 })
+const test = labSuite('lab/build', { timeoutMs: 300_000 })
 
 const PARTS = [
   'agent',

@@ -5,17 +5,14 @@ import { globSync, readFileSync } from 'node:fs'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { put, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { put } from './agents.ts'
+import { Cluster } from './cluster.ts'
 import { assertNothingPending } from './costs.ts'
 import { Environments } from './environments.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/campus', {
-  covers: ['tasks/system', 'tasks/environments', 'tasks/tools'],
-  timeoutMs: 900_000,
-  campaign: true,
-})
+const test = labSuite('lab/campus', { timeoutMs: 900_000, campaign: true })
 
 const SERVICES = ['users', 'system', 'environments', 'tools']
 /** This machine may itself be behind a proxy with an authority of its own. */
@@ -63,7 +60,7 @@ test('without the settings, no archive is reached, and doctor misses a time sour
   )
   assert.match((await lab.tryAs('demo', fetchOf(`https://${site.ipv4}`))).stderr, /VERIFY_FAILED/)
   await lab.node.read(chronyd())
-  await untilThere(lab.node, CONVERGED_MS, "cluster-os doctor | grep 'no time server answers'")
+  await untilThere(lab.node, "cluster-os doctor | grep 'no time server answers'")
 })
 
 test('a proxy with a password, and a private key as an authority, are refused', async () => {
@@ -84,7 +81,7 @@ test("with them, the site's certificate is trusted, and its hosts are reached di
   })
   assert.equal(await lab.as('demo', fetchOf(`https://${site.ipv4}`)), '200')
   await lab.node.read('systemd-run -qG python3 -m http.server -d /srv 8099')
-  await untilThere(lab.node, CONVERGED_MS, fetchOf('http://node1:8099'))
+  await untilThere(lab.node, fetchOf('http://node1:8099'))
   assert.equal(await lab.as('demo', fetchOf('http://node1:8099')), '200')
   await site.read(`! grep -e node1:8099 -e ${site.ipv4}:443 /root/proxy.log`)
 })
@@ -92,22 +89,18 @@ test("with them, the site's certificate is trusted, and its hosts are reached di
 test("chrony follows the site's time server, and steps a wrong clock at any time", async () => {
   assert.equal(await lab.node.read('chronyd -p | grep ^makestep | tail -n 1'), 'makestep 30 -1')
   await lab.node.read('systemctl restart time; chronyc waitsync 300 0 0 1')
-  await untilThere(lab.node, CONVERGED_MS, `chronyc -c tracking | grep ,${site.ipv4},3,`)
+  await untilThere(lab.node, `chronyc -c tracking | grep ,${site.ipv4},3,`)
   assert.doesNotMatch((await lab.node.sh('cluster-os doctor')).stdout, /time server/)
 })
 
 test('upgrade --system --check reaches the archive, and misses a source of security updates', async () => {
-  await untilSlowly(
-    'the check',
-    async () => (await check()).includes('no source of security'),
-    check,
-  )
+  await until('the check', async () => (await check()).includes('no source of security'), check)
   assert.doesNotMatch(await check(), /unknown/)
   await site.read('grep InRelease /root/proxy.log')
 })
 
 test("a user's pip and conda install", async () => {
-  await untilThere(lab.node, CONVERGED_MS, 'micromamba --version')
+  await untilThere(lab.node, 'micromamba --version')
   await lab.as('demo', 'pip install -q --user six; test -e .local/lib/*/*/six.py')
   await lab.as('demo', 'micromamba create -qy -n zones tzdata; test -d .conda/envs/zones/share')
 })

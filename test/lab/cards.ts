@@ -2,7 +2,7 @@
 // magic packet with its card's address arrives on the lab's network.
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import type { TestNode } from './nodes.ts'
 
 export const isRunning = async ({ container }: TestNode): Promise<boolean> =>

@@ -5,10 +5,7 @@ import { labSuite } from '../harness.ts'
 import { clusterOs, SITE } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 
-const test = labSuite('lab/check', {
-  covers: ['agent/src/engine', 'playbooks', 'tasks/wireguard'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/check', { timeoutMs: LAB_LIMIT_MS })
 
 /**
  * What check mode cannot know on a fresh node, and why. Only what waits for a key that is not made

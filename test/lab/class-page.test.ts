@@ -4,18 +4,15 @@ import type { Browser, Page } from 'playwright-core'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { follow, linkOf, linksOf, PASSWORD, save } from './acceptance/students.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
+import { DEADLINE_MS } from './agents.ts'
 import { startBareHub } from './bare-hub.ts'
 import { openBrowser } from './browser.ts'
 import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { isPassword, untilPassword } from './logins.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/class-page', {
-  covers: ['tasks/users', 'tasks/jupyterhub', 'agent/src/cli/users'],
-  timeoutMs: 600_000,
-  campaign: true,
-})
+const test = labSuite('lab/class-page', { timeoutMs: 600_000, campaign: true })
 
 const USERS = `users:
   ada: {groups: [physics, physics-teachers]}
@@ -39,7 +36,7 @@ const lab = new ServicesLab()
 let browser: Browser
 let teacher: Page
 
-const until = (command: string) => untilThere(lab.node, DEADLINE_MS, command)
+const until = (command: string) => untilThere(lab.node, command)
 const row = (name: string) => teacher.locator(`[data-student=${name}]`)
 const problemOf = async (link?: string) => (await follow(browser, link)).innerText('#problem')
 
@@ -105,7 +102,7 @@ test('a new link ends the password on every node, and sets another once', async 
   assert.match(await row('lise').innerText(), /link unused/)
   await until("cluster-os user list | grep '^lise .* link unused'")
   for (const node of lab.nodes) {
-    await untilThere(node, DEADLINE_MS, `! ${isPassword('lise', PASSWORD)}`)
+    await untilThere(node, `! ${isPassword('lise', PASSWORD)}`)
   }
   assert.match(await problemOf(replaced), /not valid/)
   assert.match(await problemOf(await linkOf(lab, 'lise')), /newer link/)

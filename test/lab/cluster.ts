@@ -4,11 +4,12 @@ import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import type { ServiceStatus } from '../../agent/src/cluster/rollout/summary.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
-import { askOn, put, rolesOn, until } from './agents.ts'
+import { askOn, put, rolesOn } from './agents.ts'
 import { Desired } from './desired.ts'
 import { type NodesOptions, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-/** Only ends a test that hangs. */
+/** As DEADLINE_MS, for what involves services. */
 export const CONVERGED_MS = 300_000
 
 export class Cluster {
@@ -101,7 +102,7 @@ export class Cluster {
       service = (await statusOn(this.first))?.services?.find((each) => each.role === role)
       return service !== undefined && holds(service)
     }
-    await untilSlowly(`the role ${role}`, look, async () => JSON.stringify(service))
+    await until(`the role ${role}`, look, async () => JSON.stringify(service))
     assert.ok(service)
     return service
   }
@@ -120,7 +121,7 @@ export class Cluster {
 
   /** Makes a node the role's coordinator. */
   async coordinate(role: string, to: TestNode): Promise<void> {
-    await untilSlowly(`${to.name} coordinates ${role}`, async () => {
+    await until(`${to.name} coordinates ${role}`, async () => {
       const from = await this.coordinatorOf(role)
       if (from !== to) await from?.sh(`cluster-os role ${role} move ${to.name}`)
       return from === to
@@ -136,15 +137,4 @@ export class Cluster {
 
 export async function statusOn(node: Pick<TestNode, 'sh'>): Promise<Status | undefined> {
   return (await askOn<Status>(node, 'status'))[0]
-}
-
-/** Looks twice a second, which leaves the processors to what is waited for. */
-export function untilSlowly(
-  what: string,
-  condition: () => Promise<boolean>,
-  state?: () => Promise<string>,
-): Promise<number> {
-  const look = async (): Promise<boolean> =>
-    (await condition()) || new Promise((resolve) => setTimeout(() => resolve(false), 200))
-  return until(what, CONVERGED_MS, look, state)
 }

@@ -23,8 +23,6 @@ import {
   rolesOn,
   split,
   unitsSaid,
-  until,
-  untilThere,
 } from './agents.ts'
 import { Desired } from './desired.ts'
 import { driftsOf, untilTold } from './drifts.ts'
@@ -34,13 +32,13 @@ import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.t
 import { beginPings, clearPings, endPings } from './pinging.ts'
 import { assertHidden, untilShared } from './sharing.ts'
 import { actedAfter, assertOnce, assertTold, LINES, linesOn, untilThrough } from './steps.ts'
+import { until, untilThere } from './wait.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? 4)
 const IS_MEASURING = COUNT >= 30
 const RESTARTS = Number(process.env['RESTARTS'] ?? 2)
 const test = labSuite('lab/coordinators', {
   campaign: true,
-  covers: ['agent/src/cluster', 'agent/src/engine/journal', 'tasks/wireguard'],
   timeoutMs: LAB_LIMIT_MS + (COUNT + RESTARTS) * 90_000,
 })
 
@@ -76,11 +74,11 @@ test.after(async () => {
 
 /** Waits until all name the same coordinator of the mesh, and reach one another by it. */
 async function untilCoordinated(): Promise<void> {
-  await until('the mesh has a coordinator', DEADLINE_MS, async () => {
+  await until('the mesh has a coordinator', async () => {
     const held = await Promise.all(lab.nodes.map((one) => coordinatorOn(one, 'mesh')))
     return held.every((name) => name !== undefined && name === held[0])
   })
-  await until('each role has one coordinator', DEADLINE_MS, () => areLed(lab.nodes))
+  await until('each role has one coordinator', () => areLed(lab.nodes))
 }
 
 async function coordinatorOn(one: TestNode, role: string): Promise<string | undefined> {
@@ -99,7 +97,7 @@ async function begin(word: string, by: TestNode, seconds: number | string = 0.4)
 
 test('status tells the same members, roles, coordinators and terms on each', async () => {
   const status = "cluster-os status -v | grep -E '^(members|role) '"
-  await until('all tell the same', DEADLINE_MS, async () => {
+  await until('all tell the same', async () => {
     const [told = '', ...others] = new Set(
       await Promise.all(lab.nodes.map((one) => one.read(status))),
     )
@@ -109,7 +107,7 @@ test('status tells the same members, roles, coordinators and terms on each', asy
 
 test('what an operator applies on one member comes about on all', async () => {
   await begin('first', lab.nodes[1] as TestNode)
-  await untilThrough('first', lab.nodes, DEADLINE_MS)
+  await untilThrough('first', lab.nodes)
   for (const one of lab.nodes) {
     assert.equal((await linesOn(one, 'first')).length, LINES, one.name)
   }
@@ -134,7 +132,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     await Promise.all(lab.nodes.map((one) => one.read(`touch ${HOLD}`)))
     await begin(word, lab.nodes[round % NODES] as TestNode, heldPace(word))
     const hasBegun = `grep -qs '^${word} ' /var/lib/steps`
-    await Promise.any(lab.nodes.map((one) => untilThere(one, DEADLINE_MS, hasBegun)))
+    await Promise.any(lab.nodes.map((one) => untilThere(one, hasBegun)))
     await pause(systemClock, 2500 * prng.fraction())
     const name = await coordinatorOn(lab.nodes[round % NODES] as TestNode, 'steps')
     const lost = lab.nodes.find((one) => one.name === name)
@@ -144,13 +142,13 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     const [by] = others
     assert.ok(by !== undefined)
     try {
-      await until('the next one acts', DEADLINE_MS, async () => {
+      await until('the next one acts', async () => {
         const acted = Math.min(...(await Promise.all(others.map((one) => actedAfter(one, lostS)))))
         if (Number.isFinite(acted)) seconds.push(acted - lostS)
         return Number.isFinite(acted)
         // oxlint-disable-next-line typescript/no-misused-promises -- `finally` awaits the result.
       }).finally(() => Promise.all(lab.nodes.map((one) => one.sh(`rm ${HOLD}`))))
-      await untilThrough(word, others, DEADLINE_MS)
+      await untilThrough(word, others)
       await assertTold(others, { word, sinceS, by, way })
       const [slowest, middle] = [Math.max(...seconds), quantile(seconds, 0.5)]
       figures.add({ count: seconds.length, slowest, middle })
@@ -162,7 +160,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
     }
     await loss.mend(lost, lostS)
     // It is a member like others, and comes to its end too.
-    await untilThrough(word, [lost], DEADLINE_MS)
+    await untilThrough(word, [lost])
     await assertTold(lab.nodes, { word, sinceS, by, way })
     await clearPings(lost)
     figures.add({ through: round + 1 })
@@ -176,7 +174,7 @@ test('whichever way a coordinator is lost, the next one finishes what it had beg
 test('of two halves the larger one goes on, the other keeps its tunnels and follows later', async () => {
   // A node that has just returned has no vote yet, and three voters may have their majority in the
   // smaller half.
-  await until('all vote', DEADLINE_MS, async () => {
+  await until('all vote', async () => {
     const views = await Promise.all(lab.nodes.map(rolesOn))
     return views.every((view) => view?.voters.length === NODES)
   })
@@ -186,7 +184,7 @@ test('of two halves the larger one goes on, the other keeps its tunnels and foll
   await split(small, large)
   const splitMs = performance.now()
   await begin('halves', large[0] as TestNode)
-  await untilThrough('halves', large, DEADLINE_MS)
+  await untilThrough('halves', large)
   await pause(systemClock, Math.max(0, SPLIT_MS - (performance.now() - splitMs)))
   await awaitPings(small, DEADLINE_MS)
   for (const one of small) {
@@ -196,11 +194,11 @@ test('of two halves the larger one goes on, the other keeps its tunnels and foll
       view?.roles.every(({ leaseMs }) => leaseMs === undefined),
       `${one.name} coordinates`,
     )
-    await untilThere(one, DEADLINE_MS, "cluster-os status | grep -q '3 of 5 voters are gone'")
+    await untilThere(one, "cluster-os status | grep -q '3 of 5 voters are gone'")
   }
   const healedS = Date.now() / 1000
   for (const one of lab.nodes) await one.read('nft flush ruleset; systemctl reload cluster-os-gate')
-  await untilThrough('halves', small, DEADLINE_MS)
+  await untilThrough('halves', small)
   const known = small.map((one) => lastSaid(one, 'steps has a coordinator'))
   assert.ok(Math.max(...(await Promise.all(known))) > healedS, 'they learn of the new coordinator')
   await untilCoordinated()
@@ -214,11 +212,7 @@ test('what somebody changes on a machine is put back, and told', async () => {
   for (const { one, change } of changed) await one.read(change)
   await Promise.all(
     changed.map(({ one, what, isMended }) =>
-      until(
-        `${what} is put back`,
-        DEADLINE_MS,
-        async () => (await one.sh(isMended)).exitCode === 0,
-      ),
+      until(`${what} is put back`, async () => (await one.sh(isMended)).exitCode === 0),
     ),
   )
   await untilTold(changed, lab.nodes[4] as TestNode, beforeS)
@@ -238,7 +232,7 @@ test('where nothing changes nothing is done, and no unit says a word', async () 
   let said = ''
   for (let tries = 0; tries === 0 || (said !== '' && tries < CALM_TRIES); tries++) {
     const isStill = "! systemctl list-units 'cluster-os-act-*' 'cluster-os-role-*' | grep running"
-    await Promise.all(lab.nodes.map((one) => untilThere(one, DEADLINE_MS, isStill)))
+    await Promise.all(lab.nodes.map((one) => untilThere(one, isStill)))
     const run = await latestRun()
     const uses = await Promise.all(lab.nodes.map(beginUse))
     const sinceS = Date.now() / 1000
@@ -262,13 +256,13 @@ test('a role that is paused is left alone, and a plan says what is due', async (
   const [first, second] = lab.nodes
   assert.ok(first !== undefined && second !== undefined)
   await desired.apply(paused(), first)
-  await untilThrough('pause', lab.nodes, DEADLINE_MS)
+  await untilThrough('pause', lab.nodes)
   await desired.apply(paused(', paused: 2099-01-01T00:00:00Z'), first)
-  await until('all know of the pause', DEADLINE_MS, async () => {
+  await until('all know of the pause', async () => {
     const shown = await Promise.all(lab.nodes.map((one) => one.sh('cluster-os config show')))
     return shown.every(({ stdout }) => stdout.includes('2099'))
   })
-  await until('what was begun comes to its end', DEADLINE_MS, async () => {
+  await until('what was begun comes to its end', async () => {
     const units = "systemctl list-units --no-legend 'cluster-os-*-steps:*'"
     return (await Promise.all(lab.nodes.map((one) => one.read(units)))).every((at) => at === '')
   })
@@ -278,7 +272,7 @@ test('a role that is paused is left alone, and a plan says what is due', async (
   assert.equal(plan.exitCode, 3, plan.stderr)
   assert.equal(await second.read('cat /var/lib/steps.begun'), 'other')
   await desired.apply(paused(), first)
-  await until('it goes on', DEADLINE_MS, async () => {
+  await until('it goes on', async () => {
     return (await second.read('cat /var/lib/steps.begun')) === 'pause'
   })
 })
@@ -290,16 +284,16 @@ test('what rests after a failure goes on when a person says so, and logs tell of
   for (const one of without(second)) await one.read('echo 0 > /root/pace')
   const sinceS = Date.now() / 1000
   await begin('resumed', first, '$(cat /root/pace)')
-  await until('it has failed there', DEADLINE_MS, async () => {
+  await until('it has failed there', async () => {
     const told = await reportedSince(first, sinceS)
     return told.some(({ host, status }) => host === second.name && status === 'failed')
   })
   await first.read('cluster-os logs -f steps > /root/logs 2>&1 & echo $! > /root/logs.pid')
-  await untilThere(first, DEADLINE_MS, `grep -q '${second.name} failed: Step' /root/logs`)
+  await untilThere(first, `grep -q '${second.name} failed: Step' /root/logs`)
   await second.read('echo 0 > /root/pace')
   assert.match(await first.read('cluster-os resume steps'), /logs -f steps/)
-  await untilThrough('resumed', lab.nodes, DEADLINE_MS)
-  await untilThere(first, DEADLINE_MS, `grep -q '${second.name} changed: Step' /root/logs`)
+  await untilThrough('resumed', lab.nodes)
+  await untilThere(first, `grep -q '${second.name} changed: Step' /root/logs`)
   await first.read('kill $(cat /root/logs.pid)')
 })
 
@@ -328,7 +322,7 @@ test('members are upgraded one by one while a role runs, and nothing of it is lo
     await put(one, readFileSync(newer), '/root/newer.deb')
     await one.read('dpkg -i /root/newer.deb >/dev/null 2>&1')
   }
-  await untilThrough('upgrade', lab.nodes, DEADLINE_MS)
+  await untilThrough('upgrade', lab.nodes)
   for (const one of lab.nodes) {
     const lines = await linesOn(one, 'upgrade')
     // This node's agent restarted once, and so did each coordinator's.
@@ -339,11 +333,7 @@ test('members are upgraded one by one while a role runs, and nothing of it is lo
   // Each agent was away once.
   assert.ok((await handOvers(lab.nodes, 'steps', sinceS)) <= NODES)
   // The playbook of the mesh is another one, which all have by now.
-  await untilThere(
-    first,
-    DEADLINE_MS,
-    'cluster-os plan --role mesh --detailed-exitcode > /dev/null',
-  )
+  await untilThere(first, 'cluster-os plan --role mesh --detailed-exitcode > /dev/null')
 })
 
 test('a role below the floor that was set is not run again, whoever asks for it', async () => {
@@ -358,9 +348,9 @@ test('a role below the floor that was set is not run again, whoever asks for it'
     )
   }
   await setDesired(newer, 'newer')
-  await untilThrough('newer', lab.nodes, DEADLINE_MS)
+  await untilThrough('newer', lab.nodes)
   await setDesired(bundle, 'older')
-  await until('all say that it rests', DEADLINE_MS, async () => {
+  await until('all say that it rests', async () => {
     const said = await Promise.all(lab.nodes.map((one) => one.read('cluster-os status')))
     return said.every((status) => status.includes('its version 1.0.0 is below 1.1.0'))
   })

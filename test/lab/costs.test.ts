@@ -1,19 +1,16 @@
 // A change costs a worker the same plays at 3 nodes and at 10. The tests count; none takes a time.
 import assert from 'node:assert/strict'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { namesOn, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { namesOn } from './agents.ts'
+import { Cluster } from './cluster.ts'
 import { assertNothingPending, costOf, pendingChanges, untilCalm } from './costs.ts'
 import { Environments } from './environments.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/costs', {
-  covers: ['agent/src/cluster', 'tasks/users', 'tasks/shared', 'tasks/slurm', 'tasks/accounting'],
-  timeoutMs: 1_700_000,
-  campaign: true,
-})
+const test = labSuite('lab/costs', { timeoutMs: 1_700_000, campaign: true })
 
 let cluster: Cluster
 let operator: Environments
@@ -32,10 +29,7 @@ async function grow(size: number): Promise<void> {
 }
 
 const untilListed = (count: number, state = 'alive') =>
-  untilSlowly(
-    `${count} ${state}`,
-    async () => (await namesOn(cluster.first, state)).length === count,
-  )
+  until(`${count} ${state}`, async () => (await namesOn(cluster.first, state)).length === count)
 
 /** The nodes that lead no service. */
 async function workers(): Promise<TestNode[]> {
@@ -89,7 +83,7 @@ for (const size of [3, 10]) {
     const leader = await cluster.leaderOf('slurm')
     const cost = await costOf(cluster, async () => {
       await $`docker pause ${container}`
-      await untilThere(leader, CONVERGED_MS, `grep -q '^${name} down' /etc/slurm/absent-nodes`)
+      await untilThere(leader, `grep -q '^${name} down' /etc/slurm/absent-nodes`)
       await $`docker unpause ${container}`
       await untilListed(cluster.up.length)
     })

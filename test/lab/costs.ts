@@ -5,8 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { HostPlan } from '../../agent/src/cli/run/plan-roles.ts'
 import { isPresent, type MemberView } from '../../agent/src/cluster/node/member-view.ts'
 import { askOn } from './agents.ts'
-import { type Cluster, statusOn, untilSlowly } from './cluster.ts'
+import { type Cluster, statusOn } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 /** A member publishes that it is due well within this time. */
 const CALM_LOOKS = 4
@@ -43,7 +44,7 @@ export async function untilCalm(node: TestNode): Promise<void> {
     looks = members.length > 0 && busy.length === 0 ? looks + 1 : 0
     return looks >= CALM_LOOKS
   }
-  await untilSlowly('no member is due', isCalm, async () => busy.join('\n'))
+  await until('no member is due', isCalm, async () => busy.join('\n'))
 }
 
 export class Cost {
@@ -104,7 +105,7 @@ export async function pendingChanges(node: TestNode): Promise<string[]> {
         plan !== undefined && !plan.failure && !Object.values(plan.hosts).some(({ lost }) => lost)
       )
     }
-    await untilSlowly(`a dry run of ${role}`, isWhole, async () => JSON.stringify(plan))
+    await until(`a dry run of ${role}`, isWhole, async () => JSON.stringify(plan))
     for (const [host, { changed, failure, events }] of Object.entries(plan?.hosts ?? {})) {
       const told = events.filter((each) => !('status' in each) || each.status !== 'unknown')
       if (changed > 0 || failure) changes.push(`${role} on ${host}: ${JSON.stringify(told)}`)

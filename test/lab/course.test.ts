@@ -3,19 +3,15 @@ import assert from 'node:assert/strict'
 import { copyPacked, packedFile, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import { Cluster } from './cluster.ts'
 import { gradingTests, regradingTests, submittingTests } from './course/grading.ts'
 import { handInTests } from './course/hand-in.ts'
 import { jupyterLabTests } from './course/jupyterlab.ts'
 import { PEOPLE, PHYSICS } from './course/people.ts'
 import { Environments } from './environments.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/course', {
-  covers: ['tasks/lib', 'tasks/shared', 'tasks/nbgrader', 'tasks/jupyterhub/notebook'],
-  timeoutMs: 900_000,
-  campaign: true,
-})
+const test = labSuite('lab/course', { timeoutMs: 900_000, campaign: true })
 
 const lab = new ServicesLab()
 
@@ -31,7 +27,7 @@ test.before(async () => {
     `config apply ${await lab.operator.write(`users:\n${users.join('')}`)}`,
   )
   const links = Object.keys(PEOPLE).map((name) => `~${name}/*-shared`)
-  await untilThere(lab.node, DEADLINE_MS, `ls -d ${links.join(' ')}`)
+  await untilThere(lab.node, `ls -d ${links.join(' ')}`)
 })
 test.after(() => lab.cluster.started.remove())
 
@@ -41,7 +37,7 @@ test("hand-in: a user who joins later gets a folder, and keeps a file of the lin
   const folder = '/shared/groups/algebra/hand-in/max'
   await lab.as('max', 'echo mine >algebra-shared')
   await lab.operator.operated('user add max --groups algebra,physics')
-  await untilThere(lab.node, DEADLINE_MS, `test -g ${folder}`)
+  await untilThere(lab.node, `test -g ${folder}`)
   assert.equal(await lab.as('max', `touch ${folder}/a; cat algebra-shared`), 'mine')
 })
 
@@ -56,7 +52,7 @@ jupyterLabTests(test, lab)
 test('nbgrader: switching it off removes the command, and keeps the grades', async () => {
   await lab.operator.configure(['roles', 'nbgrader', 'state'], 'off')
   const links = 'test ! -L /usr/local/bin/nbgrader -a ! -L /opt/cluster-os/nbgrader'
-  await untilThere(lab.node, DEADLINE_MS, `${links} -a -s ${PHYSICS}/teachers/gradebook.db`)
+  await untilThere(lab.node, `${links} -a -s ${PHYSICS}/teachers/gradebook.db`)
 })
 
 test.run()

@@ -3,10 +3,9 @@ import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { bringBack, leaderOf, startBy, surviveDeath } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { untilThere } from './agents.ts'
-import { CONVERGED_MS } from './cluster.ts'
 import { selftest, untilHealthy } from './health.ts'
 import { assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
+import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/deaths', { campaign: true, timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
@@ -44,11 +43,11 @@ test('a job whose start the successor has missed runs again once, and not twice 
     scontrol update JobId=$id ${begin}; scontrol release $id; done; sleep 12
     until mkdir ${spool}/taking; do sleep 0.1; done`)
   for (const id of ids) await untilState(first, id, 'RUNNING')
-  await untilThere(second, CONVERGED_MS, `grep -qx ${ids[1]} /tmp/starts`)
+  await untilThere(second, `grep -qx ${ids[1]} /tmp/starts`)
   await lab.cluster.kill(leader)
   try {
-    await untilThere(first, CONVERGED_MS, twice(ids[0]))
-    await untilThere(second, CONVERGED_MS, twice(ids[1]))
+    await untilThere(first, twice(ids[0]))
+    await untilThere(second, twice(ids[1]))
     await release([first, second], name)
     for (const id of ids) await untilState(first, id, 'COMPLETED')
     await first.read(twice(ids[0]))
@@ -130,7 +129,7 @@ test('reconfigurations while short jobs end leave none COMPLETING', async () => 
   const reconfigure = '/usr/local/sbin/cluster-os-slurm reconfigure'
   while ((await leader.read(`squeue -h -t PENDING -j ${id}`)) !== '')
     await Promise.all(lab.nodes.map((node) => node.read(`${reconfigure}; sleep 3`)))
-  await untilThere(leader, CONVERGED_MS, `test -z "$(squeue -h -j ${id})"`)
+  await untilThere(leader, `test -z "$(squeue -h -j ${id})"`)
   const journal = await leader.read(`journalctl -u slurmctld --since @${since} -o cat`)
   assert.match(journal, /reconfigur/i)
   // slurmctld logs this when it has waited in vain for the end of a job.

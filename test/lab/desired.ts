@@ -3,8 +3,9 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Operator } from '../../lab/agents.ts'
 import { ROOT } from '../../lab/site.ts'
-import { DEADLINE_MS, put, until } from './agents.ts'
+import { put } from './agents.ts'
 import type { Ran, Started, TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 export class Desired {
   readonly operator: Operator
@@ -31,7 +32,6 @@ export class Desired {
     // Of members that have just started the gates follow the tunnels.
     await until(
       `${role}.bundle is kept`,
-      DEADLINE_MS,
       async () => (await push()).exitCode === 0,
       async () => (await push()).stderr,
     )

@@ -6,22 +6,22 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { SERVICES_BASE } from '../../lab/image.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { USB_TARGET } from './acceptance/backups.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { hubFaultTests } from './acceptance/notebooks.ts'
-import { untilThere } from './agents.ts'
 import { logIn, openBrowser } from './browser.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { addDisk } from './disks.ts'
 import { ASK_HELLO, converge, deployHello, podNodes } from './kubernetes.ts'
 import { passwd } from './logins.ts'
 import { startNodes } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/disaster', { covers: ['tasks'], timeoutMs: 2_400_000, campaign: true })
+const test = labSuite('lab/disaster', { timeoutMs: 2_400_000, campaign: true })
 
 const FILES = `mkdir -p thesis/empty; cd thesis; for n in $(seq 50); do head -c \${n}K /dev/urandom >"part $n"; done
   ln -s 'part 1' first; ln 'part 2' second; chmod 400 'part 3'; echo 'alias l=ls' >>~/.bashrc`
@@ -103,11 +103,11 @@ test('new machines get the same users, files, history, environments and objects'
   const moved = ['--target', 'node3:/mnt/shared/backup']
   await lab.fromOutside('backup', 'recover', join(kept, 'recovery.json'), ...moved)
   assert.deepEqual(await facts(), before)
-  await untilThere(lab.node, CONVERGED_MS, ASK_HELLO)
+  await untilThere(lab.node, ASK_HELLO)
   assert.equal(await firstSeenByHub(), firstSeen)
   const job = await lab.as('demo', 'sbatch --parsable --wait --wrap hostname')
   assert.ok(Number(job) > lastJob)
-  await untilThere(lab.node, CONVERGED_MS, `sacct -Xnj ${job} | grep -q COMPLETED`)
+  await untilThere(lab.node, `sacct -Xnj ${job} | grep -q COMPLETED`)
 })
 
 test('the restored cluster passes its self-test, and is backed up again', async () => {
@@ -120,11 +120,7 @@ test('maintenance moves the pods off a node', async () => {
   await lab.fromOutside('maintenance', 'node2')
   assert.ok(!(await podNodes(lab.node, 'app=hello')).includes('node2'))
   await lab.fromOutside('maintenance', 'node2', '--end')
-  await untilThere(
-    lab.node,
-    CONVERGED_MS,
-    "kubectl describe node node2 | grep -q '^Taints: *<none>'",
-  )
+  await untilThere(lab.node, "kubectl describe node node2 | grep -q '^Taints: *<none>'")
 })
 
 hubFaultTests(test, lab)

@@ -1,6 +1,7 @@
 // Manual changes that cause drift, each on its own node, and the checks that they were repaired.
-import { DEADLINE_MS, reportedSince, type ToldLine, until } from './agents.ts'
+import { reportedSince, type ToldLine } from './agents.ts'
 import type { TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 interface Drift {
   readonly what: string
@@ -67,7 +68,6 @@ export async function untilTold(
     })
   await until(
     'all of it is told, with what has changed',
-    DEADLINE_MS,
     async () => {
       lines = await reportedSince(by, sinceS)
       return untold().length === 0

@@ -10,21 +10,7 @@ import { files, localHomes } from './scenarios/files.ts'
 import { namesakes } from './scenarios/namesakes.ts'
 import { system } from './scenarios/system.ts'
 
-const test = labSuite('lab/durability', {
-  covers: [
-    'tasks/accounting',
-    'tasks/backup',
-    'tasks/lib',
-    'tasks/shared',
-    'tasks/slurm',
-    'tasks/system',
-    'tasks/users',
-    'agent/src/cli/operate',
-    'agent/src/cli/users',
-  ],
-  timeoutMs: 1_500_000,
-  campaign: true,
-})
+const test = labSuite('lab/durability', { timeoutMs: 1_500_000, campaign: true })
 const lab = new ServicesLab()
 
 test.before(() => lab.start('users,shared,slurm,accounting', (node) => addDataDisk(node, 2048)))

@@ -5,18 +5,11 @@ import assert from 'node:assert/strict'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, lastSaid, rolesOn, split, until } from './agents.ts'
+import { lastSaid, rolesOn, split } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-const test = labSuite('lab/elections', {
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/election',
-    'agent/src/cluster/gossip',
-    'agent/src/cluster/placement',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/elections', { timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 5
 
@@ -48,11 +41,7 @@ interface Agreed {
 }
 
 /** Waits until all agree on a coordinator among them that holds a lease, and on the voters. */
-async function untilAgreed(
-  some: readonly TestNode[],
-  voters: number | undefined,
-  limitMs: number,
-): Promise<Agreed> {
+async function untilAgreed(some: readonly TestNode[], voters: number | undefined): Promise<Agreed> {
   let views: (RolesView | undefined)[] = []
   const seen = () =>
     views.map((view) => {
@@ -62,7 +51,6 @@ async function untilAgreed(
     })
   await until(
     `${some.map(({ name }) => name).join()} agree on a coordinator`,
-    limitMs,
     async () => {
       views = await Promise.all(some.map(rolesOn))
       const isHeld = views.some((view) => (votersRole(view)?.leaseMs ?? 0) > 0)
@@ -84,10 +72,10 @@ const without = (...others: readonly TestNode[]): TestNode[] =>
 
 test('two clusters of one seed that began apart become one, and say whose history is over', async () => {
   const [small, large] = [lab.nodes.slice(0, 2), lab.nodes.slice(2)]
-  await untilAgreed(small, 1, DEADLINE_MS)
-  await untilAgreed(large, 3, DEADLINE_MS)
+  await untilAgreed(small, 1)
+  await untilAgreed(large, 3)
   await heal()
-  await untilAgreed(lab.nodes, undefined, DEADLINE_MS)
+  await untilAgreed(lab.nodes, undefined)
   const words = 'another cluster with this root key takes precedence'
   for (const one of large) assert.equal(await lastSaid(one, words), 0, one.name)
   for (const one of small) {
@@ -99,32 +87,32 @@ test('two clusters of one seed that began apart become one, and say whose histor
 })
 
 test('five nodes with a seed and nothing else have one coordinator and five voters', async () => {
-  await untilAgreed(lab.nodes, COUNT, DEADLINE_MS)
+  await untilAgreed(lab.nodes, COUNT)
 })
 
 test('a coordinator that dies is followed, and comes back as a member', async () => {
-  const before = await untilAgreed(lab.nodes, COUNT, DEADLINE_MS)
+  const before = await untilAgreed(lab.nodes, COUNT)
   const dead = before.coordinator
   const others = without(dead)
   const killedS = Date.now() / 1000
   // Stopped before systemd starts it again.
   await dead.read('systemctl kill -s KILL cluster-os; systemctl stop cluster-os')
-  await until('the others know another', DEADLINE_MS, async () => {
+  await until('the others know another', async () => {
     const said = await Promise.all(others.map((one) => lastSaid(one, 'voters has a coordinator')))
     return said.every((atS) => atS > killedS)
   })
-  const next = await untilAgreed(others, undefined, DEADLINE_MS)
+  const next = await untilAgreed(others, undefined)
   assert.notEqual(next.coordinator, dead)
   assert.ok(next.term > before.term, `term ${next.term} after ${before.term}`)
   await dead.read('systemctl start cluster-os')
-  const after = await untilAgreed(lab.nodes, COUNT, DEADLINE_MS)
+  const after = await untilAgreed(lab.nodes, COUNT)
   assert.notEqual(after.coordinator, dead)
 })
 
 test('agents that all start again at once keep their voters and elect one coordinator', async () => {
-  const before = await untilAgreed(lab.nodes, COUNT, DEADLINE_MS)
+  const before = await untilAgreed(lab.nodes, COUNT)
   await Promise.all(lab.nodes.map((one) => one.read('systemctl restart cluster-os')))
-  const after = await untilAgreed(lab.nodes, COUNT, DEADLINE_MS)
+  const after = await untilAgreed(lab.nodes, COUNT)
   assert.ok(after.term > before.term, `term ${after.term} after ${before.term}`)
   // If the voter set had been lost, it would restart at version 1.
   assert.ok(after.version >= before.version, `version ${after.version} after ${before.version}`)

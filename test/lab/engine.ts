@@ -1,7 +1,7 @@
 // The engine as a person calls it, from tests: a process of its own, its exit code and its words.
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import type { Ran } from './nodes.ts'
 
 export const SITE = join(ROOT, 'playbooks/site.yml')

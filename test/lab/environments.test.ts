@@ -12,17 +12,7 @@ import { versions } from './scenarios/environment-versions.ts'
 import { many, own, SCRIPTS } from './scenarios/own-environments.ts'
 import { packed } from './scenarios/packed-environments.ts'
 
-const test = labSuite('lab/environments', {
-  campaign: true,
-  covers: [
-    'tasks/environments',
-    'tasks/lib',
-    'agent/src/cluster/artifacts',
-    'agent/src/cluster/blobs',
-    'examples/environments',
-  ],
-  timeoutMs: 2_400_000,
-})
+const test = labSuite('lab/environments', { campaign: true, timeoutMs: 2_400_000 })
 
 const lab = {} as EnvironmentsLab
 

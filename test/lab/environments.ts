@@ -4,14 +4,15 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withValue } from '../../agent/src/cluster/config/edit.ts'
 import type { Operator } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { type KnownEnvironment, packedFile } from '../../lab/packed.ts'
 import { ROOT } from '../../lab/site.ts'
 import type { VersionState } from '../../tasks/environments/commands/state.ts'
+import { $ } from '../../tooling/command.ts'
 import { put } from './agents.ts'
-import { type Cluster, untilSlowly } from './cluster.ts'
+import { type Cluster } from './cluster.ts'
 import { asDemo } from './jobs.ts'
 import type { Ran, TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 export const example = (name: string): string =>
   readFileSync(join(ROOT, 'examples/environments', name), 'utf8')
@@ -81,7 +82,7 @@ export class Environments {
     const { exitCode, stderr } = await this.operate(`env add ${name} ${await this.write(text)}`)
     assert.equal(exitCode, 0, stderr)
     const show = () => this.node.read(`cluster-os env show ${name}`)
-    await untilSlowly('it fails', async () => /^\S+: failed/.test(await show()), show)
+    await until('it fails', async () => /^\S+: failed/.test(await show()), show)
     return show()
   }
 }
@@ -103,7 +104,7 @@ export async function outputOf(cluster: Cluster, id: string): Promise<string> {
     const { exitCode, stdout } = await cluster.first.sh(`squeue --noheader --jobs ${id}`)
     return exitCode === 0 && stdout === ''
   }
-  await untilSlowly(`the job ${id} ends`, isOver, read)
+  await until(`the job ${id} ends`, isOver, read)
   const state = await cluster.first.read(`squeue --noheader --states all --jobs ${id} --format %T`)
   assert.equal(state, 'COMPLETED', await read())
   return (await read()).trim()

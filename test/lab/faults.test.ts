@@ -9,15 +9,7 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { rowOf, start, storyOf, tryOut } from './trial.ts'
 
-const test = labSuite('lab/faults', {
-  covers: [
-    'agent/src/engine/connection',
-    'agent/src/engine/executor',
-    'agent/src/engine/host',
-    'agent/src/engine/run',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/faults', { timeoutMs: LAB_LIMIT_MS })
 
 let lab: Started
 

@@ -4,30 +4,15 @@
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { giveClientKey, writeKnownHosts } from '../../lab/keys.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import {
-  areLed,
-  DEADLINE_MS,
-  membersOn,
-  rolesOn,
-  until,
-  untilAllList,
-  untilThere,
-} from './agents.ts'
+import { areLed, membersOn, rolesOn, untilAllList } from './agents.ts'
 import { askBy, putAsker, type Said } from './gate/asker.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/gate', {
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/blobs',
-    'agent/src/cluster/gate',
-    'agent/package',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/gate', { timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 3
 const FOLDER = '/run/cluster-os-gate'
@@ -47,7 +32,7 @@ test.before(async () => {
   operator = new Operator(lab.lab)
   const seed = operator.seed('stick')
   await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, seed)))
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
   writeKnownHosts(lab.lab, lab.nodes)
   await giveClientKey(lab.lab, node(1))
   await putAsker(lab)
@@ -79,7 +64,7 @@ test('without an overlay there is no sshd of the gate, and nothing fails', async
 
 test('once there is one each member reaches each other', async () => {
   await node(1).read(`cluster-os run -i cluster ${MESH}`)
-  for (const one of lab.nodes) await until(`${one.name} serves`, DEADLINE_MS, () => isServed(one))
+  for (const one of lab.nodes) await until(`${one.name} serves`, () => isServed(one))
   for (const [from, to] of [
     [1, 2],
     [2, 3],
@@ -107,7 +92,7 @@ test('an operator works on all members by its key, without any other', async () 
   const without = await node(1).sh(`cluster-os exec all -i cluster -m ping`)
   assert.equal(without.exitCode, 4)
   await node(1).read('mv /root/.ssh-away /root/.ssh')
-  await until('nothing of it is left', DEADLINE_MS, async () => {
+  await until('nothing of it is left', async () => {
     const units = "systemctl list-units --all --no-legend 'cluster-os-login*'"
     return (await Promise.all(lab.nodes.map((one) => one.read(units)))).join('') === ''
   })
@@ -176,17 +161,17 @@ test('members come in as before where systemd has reloaded the agent', async () 
 
 test('other addresses are followed, and connections stay', async () => {
   const held = askBy(node(1), `${ids.get(1)} hold ${ids.get(2)}`)
-  await until('it holds', DEADLINE_MS, async () => (await wiresOn(2)) === 1)
+  await until('it holds', async () => (await wiresOn(2)) === 1)
   await node(2).read('ip address add fd99::2/128 dev cos0 nodad')
   const listens = async (): Promise<boolean> =>
     (await node(2).sh("ss -Hltn 'sport = :4665' | grep -q fd99::2")).exitCode === 0
-  await until('it listens there too', DEADLINE_MS, listens)
+  await until('it listens there too', listens)
   assert.equal(await wiresOn(2), 1)
   await node(2).read('ip address del fd99::2/128 dev cos0')
-  await until('it does not any more', DEADLINE_MS, async () => !(await listens()))
+  await until('it does not any more', async () => !(await listens()))
   await node(1).read("pkill -f '[a]sk.mjs.* hold'")
   await held
-  await until('it ends with who held it', DEADLINE_MS, async () => (await wiresOn(2)) === 0)
+  await until('it ends with who held it', async () => (await wiresOn(2)) === 0)
 })
 
 const wiresOn = async (position: number): Promise<number> =>
@@ -197,33 +182,33 @@ test('an agent that asks for its gate while it is being stopped stops all the sa
   const bound = '-p BindsTo=cluster-os.service -p After=cluster-os.service -p KillSignal=CONT'
   await node(2).read(`systemd-run -q --collect -u holder ${bound} sleep infinity`)
   await node(2).read('systemctl --no-block stop cluster-os')
-  await until('sshd is gone', DEADLINE_MS, async () => !(await isServed(node(2))))
+  await until('sshd is gone', async () => !(await isServed(node(2))))
   await node(2).read('ip address add fd99::3/128 dev cos0 nodad')
   const isAsked = "systemctl is-active cluster-os-gate || systemctl list-jobs | grep 'gate.* start'"
-  await untilThere(node(2), DEADLINE_MS, isAsked)
+  await untilThere(node(2), isAsked)
   await node(2).read('systemctl kill holder')
-  await untilThere(node(2), DEADLINE_MS, 'test -z "$(systemctl list-jobs --no-legend)"')
+  await untilThere(node(2), 'test -z "$(systemctl list-jobs --no-legend)"')
   const states = await node(2).read('systemctl is-active cluster-os cluster-os-gate || true')
   await node(2).read('ip address del fd99::3/128 dev cos0 && systemctl start cluster-os')
-  await until('it serves', DEADLINE_MS, () => isServed(node(2)))
+  await until('it serves', () => isServed(node(2)))
   assert.equal(states, 'inactive\ninactive')
 })
 
 test('an agent that ends takes its gate with it, and one that is killed is back with it', async () => {
   await node(2).read('systemctl stop cluster-os')
-  await until('sshd is gone', DEADLINE_MS, async () => !(await isServed(node(2))))
+  await until('sshd is gone', async () => !(await isServed(node(2))))
   assert.equal(await node(2).read('nft list tables | grep -c cluster_os_gate || true'), '0')
   await node(2).read('systemctl start cluster-os')
-  await until('it serves', DEADLINE_MS, () => isServed(node(2)))
+  await until('it serves', () => isServed(node(2)))
   await node(2).read('systemctl kill -s KILL cluster-os')
   await pause(systemClock, 1000)
-  await until('it serves again', DEADLINE_MS, () => isServed(node(2)))
-  await until('it answers', DEADLINE_MS, async () => (await ask(1, 'hello', 2)).protocol === 1)
+  await until('it serves again', () => isServed(node(2)))
+  await until('it answers', async () => (await ask(1, 'hello', 2)).protocol === 1)
 })
 
 test.campaign('a steady gate logs nothing', async () => {
   // The agent that was killed may have coordinated something.
-  await until('all have their coordinators, and vote', DEADLINE_MS, async () => {
+  await until('all have their coordinators, and vote', async () => {
     const voters = (await rolesOn(node(1)))?.voters.length
     return voters === COUNT && (await areLed(lab.nodes))
   })
@@ -235,7 +220,7 @@ test.campaign('a steady gate logs nothing', async () => {
 
 test('of a revoked member all is ended, everywhere', async () => {
   const held = askBy(node(3), `${ids.get(3)} hold ${ids.get(2)}`)
-  await until('it holds', DEADLINE_MS, async () => (await wiresOn(2)) === 1)
+  await until('it holds', async () => (await wiresOn(2)) === 1)
   const statement = operator.revoke(['revoke', ids.get(3) ?? ''])
   const take = 'base64 -d > /root/r && cluster-os statement add /root/r'
   await $({
@@ -243,11 +228,11 @@ test('of a revoked member all is ended, everywhere', async () => {
   })`docker exec -i ${node(1).container} sh -c ${take}`
   const keysOf = (at: number): Promise<string> =>
     node(at).read(`grep -c ${ids.get(3)} ${FOLDER}/authorized_keys || true`)
-  await until('its key is out', DEADLINE_MS, async () => (await keysOf(2)) === '0')
-  await until('its connection is ended', DEADLINE_MS, async () => (await wiresOn(2)) === 0)
+  await until('its key is out', async () => (await keysOf(2)) === '0')
+  await until('its connection is ended', async () => (await wiresOn(2)) === 0)
   assert.equal((await held).error, 'gone')
   const sshds = "pgrep -c -f '[s]shd.*_cluster-os' || true"
-  await until('its sshd is gone', DEADLINE_MS, async () => (await node(2).read(sshds)) === '0')
+  await until('its sshd is gone', async () => (await node(2).read(sshds)) === '0')
   for (const at of [1, 2]) {
     const host = ipv6.get(at) ?? ''
     assert.match((await node(3).sh(sshFrom(FOLDER, at, host))).stderr, /denied|verification/)

@@ -5,23 +5,15 @@ import assert from 'node:assert/strict'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
 import { reportCounts } from '../tried.ts'
-import { DEADLINE_MS, rolesOn, until } from './agents.ts'
+import { rolesOn } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { untilThrough } from './steps.ts'
+import { until } from './wait.ts'
 
 const COUNT = Number(process.env['COUNT'] ?? 2)
 
-const test = labSuite('lab/growth', {
-  campaign: true,
-  covers: [
-    'agent/src/cluster/election',
-    'agent/src/cluster/placement',
-    'agent/src/cluster/reconciler',
-    'agent/src/cluster/rollout',
-  ],
-  timeoutMs: LAB_LIMIT_MS + COUNT * 120_000,
-})
+const test = labSuite('lab/growth', { campaign: true, timeoutMs: LAB_LIMIT_MS + COUNT * 120_000 })
 
 let lab: Started
 let desired: Desired
@@ -42,7 +34,7 @@ async function untilDone(some: readonly TestNode[], word: string): Promise<void>
   assert.ok(by !== undefined)
   const vars = `{steps_round: ${word}, steps_seconds: "0"}`
   await desired.apply(`roles: {steps: {bundle: ${bundle}, vars: ${vars}}}\n`, by)
-  await untilThrough(word, some, DEADLINE_MS)
+  await untilThrough(word, some)
 }
 
 async function votersIn(one: TestNode): Promise<readonly string[]> {
@@ -56,7 +48,7 @@ test(`from one machine to ${COUNT} and back nothing stops`, async () => {
   for (const one of lab.nodes) {
     await installAgent(one.container, deb, seed, true)
     if (here.length === 0) {
-      await until('it decides', DEADLINE_MS, async () => (await votersIn(one)).length === 1)
+      await until('it decides', async () => (await votersIn(one)).length === 1)
       bundle = await desired.push('steps', one)
     }
     here.push(one)

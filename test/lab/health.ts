@@ -1,11 +1,8 @@
 // Waits for what the commands about a cluster's health print.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
-
-/** Only ends a test that hangs; a node's return with all services takes minutes on two cores. */
-const LIMIT_MS = 600_000
+import { until } from './wait.ts'
 
 export async function untilPrinted(node: TestNode, words: string, text: RegExp): Promise<void> {
   let printed = ''
@@ -13,7 +10,7 @@ export async function untilPrinted(node: TestNode, words: string, text: RegExp):
     printed = (await node.sh(`cluster-os ${words}`)).stdout
     return text.test(printed) || sleep(2000, false)
   }
-  await until(`cluster-os ${words} prints ${text}`, LIMIT_MS, holds, async () => printed)
+  await until(`cluster-os ${words} prints ${text}`, holds, async () => printed)
 }
 
 export const untilHealthy = (node: TestNode): Promise<void> =>

@@ -5,15 +5,13 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
-import { $ } from '../../lab/command.ts'
 import { cutLink, healLink } from '../../lab/links.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
 import { reportCounts } from '../tried.ts'
 import { bringBack, startBy } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { untilThere } from './agents.ts'
-import { CONVERGED_MS, untilSlowly } from './cluster.ts'
 import { addDataDisk, DATA_DISK, fill } from './disks.ts'
 import { untilHealthy } from './health.ts'
 import { type Acknowledged, Clients } from './history/clients.ts'
@@ -22,6 +20,7 @@ import { type Fault, isInWindow, Runs } from './history/runs.ts'
 import { Turns } from './history/turns.ts'
 import type { TestNode } from './nodes.ts'
 import { untilSafe } from './shared.ts'
+import { until, untilThere } from './wait.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 300)
 const timeoutMs = 1000 * SECONDS + 1_800_000
@@ -34,7 +33,7 @@ const all = (): string[] => lab.nodes.map(({ container }) => container)
 
 /** Docker gives up, and thaws the node, if one of its processes cannot be frozen at that moment. */
 const freeze = ({ name, container }: TestNode): Promise<unknown> =>
-  untilSlowly(
+  until(
     `${name} is frozen`,
     async () => (await $({ nothrow: true })`docker pause ${container}`).exitCode === 0,
   )
@@ -137,7 +136,7 @@ test("with GlusterFS' default mount, the checker finds stale reads", async () =>
     await node.read(`mkdir -p /mnt/plain; glusterfs --volfile-id shared ${servers} /mnt/plain`)
   const turns = new Turns(lab.nodes, '/mnt/plain/home/demo')
   try {
-    await untilSlowly('a stale read', async () => turns.stale.length > 0)
+    await until('a stale read', async () => turns.stale.length > 0)
   } finally {
     await turns.stop()
     for (const node of lab.nodes) await node.read('umount /mnt/plain')
@@ -152,13 +151,13 @@ test("with a node's controller stopped, the checker finds the node idle and stat
   try {
     await node.read(`scontrol update NodeName=${node.name} State=DRAIN Reason='Kill task failed'`)
     assert.deepEqual(await idleNodes(lab.nodes), [node.name])
-    await untilSlowly('a false status', async () => honesty.lies.size > 0)
+    await until('a false status', async () => honesty.lies.size > 0)
     assert.match([...honesty.lies].join(), /a node takes no jobs/)
   } finally {
     await honesty.stop()
     await signalController(node, 'CONT')
   }
-  await untilThere(node, CONVERGED_MS, `sinfo -h -p all -n ${node.name} -o %t | grep -x idle`)
+  await untilThere(node, `sinfo -h -p all -n ${node.name} -o %t | grep -x idle`)
 })
 
 test("with the leader's controller stopped, the checker finds a job that ran twice", async () => {

@@ -9,7 +9,7 @@ import { runSite } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { rowOf, start, tryOut } from './trial.ts'
 
-const test = labSuite('lab/hostile', { covers: ['agent/src/engine'], timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/hostile', { timeoutMs: LAB_LIMIT_MS })
 
 const SECRET = 'hunter2-xyzzy'
 

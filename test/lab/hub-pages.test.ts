@@ -3,17 +3,13 @@ import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import { startBareHub } from './bare-hub.ts'
 import { choosePlace, inBrowser, logIn, stopNotebook } from './browser.ts'
-import { Cluster, untilSlowly } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/hub-pages', {
-  covers: ['tasks/jupyterhub'],
-  timeoutMs: 900_000,
-  campaign: true,
-})
+const test = labSuite('lab/hub-pages', { timeoutMs: 900_000, campaign: true })
 
 const PASSWORD = 'my own words'
 const PHONE = { width: 375, height: 700 }
@@ -47,7 +43,7 @@ async function assertPage(page: Page, text: RegExp): Promise<void> {
 }
 
 const untilReloaded = (page: Page, text: RegExp) =>
-  untilSlowly(`the page has ${text}`, async () => {
+  until(`the page has ${text}`, async () => {
     await page.reload()
     return text.test(await page.innerText('main'))
   })
@@ -65,7 +61,7 @@ test.before(async () => {
       >/var/lib/cluster-os-jupyterhub/settings.json
     echo '${JSON.stringify(SETTINGS)}' >/secret/settings.json; systemctl restart hub`)
   const isReady = `curl -fsk --noproxy '*' ${url}/hub/health && sinfo -ho %f | grep jupyter`
-  await untilThere(lab.node, DEADLINE_MS, `${isReady} || ! sleep 1`)
+  await untilThere(lab.node, `${isReady} || ! sleep 1`)
 })
 test.after(() => lab.cluster.started.remove())
 
@@ -199,7 +195,7 @@ test("a lesson's room is free for its members only, and overrides no explicit ch
     assert.equal(await lab.node.read('squeue -h'), '')
     await page.goto('/hub/spawn')
     await press(page, 'Start')
-    await untilThere(lab.node, DEADLINE_MS, 'squeue -ht R -o %v | grep for-physics || ! sleep 1')
+    await untilThere(lab.node, 'squeue -ht R -o %v | grep for-physics || ! sleep 1')
   })
 })
 

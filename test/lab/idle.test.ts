@@ -3,25 +3,12 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { labSuite } from '../harness.ts'
-import { until, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/idle', {
-  campaign: true,
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/controllers',
-    'agent/src/cluster/reconciler',
-    'tasks/accounting',
-    'tasks/lib',
-    'tasks/shared',
-    'tasks/slurm',
-    'tasks/users',
-  ],
-  timeoutMs: 1_500_000,
-})
+const test = labSuite('lab/idle', { campaign: true, timeoutMs: 1_500_000 })
 
 /** Longer than the minute after which programs and controllers check again. */
 const QUIET_MS = 65_000
@@ -54,15 +41,15 @@ test('the agent and the controllers start no program and write nothing to disk',
     after = await node.read(COUNTERS)
     return before === after
   }
-  await until('a quiet minute', 900_000, isQuiet, async () => `${before}\nand then\n${after}`)
+  await until('a quiet minute', isQuiet, async () => `${before}\nand then\n${after}`, 900_000)
   assert.match(after, /^cluster-os \d+ write_bytes: \d+$/m)
 })
 
 test('they still notice a lost firewall table, and a new feature for SLURM', async () => {
   await node.read(`nft flush table inet cluster_os_shared
     mkdir -p /etc/slurm/features.d; echo new >/etc/slurm/features.d/test`)
-  await untilThere(node, CONVERGED_MS, 'nft list table inet cluster_os_shared | grep -q skuid')
-  await untilThere(node, CONVERGED_MS, `sinfo -h -n ${node.name} -o %f | grep -qw new`)
+  await untilThere(node, 'nft list table inet cluster_os_shared | grep -q skuid')
+  await untilThere(node, `sinfo -h -n ${node.name} -o %f | grep -qw new`)
 })
 
 test('an accounting dump with the same content does not replace the last one', async () => {
@@ -73,7 +60,7 @@ test('an accounting dump with the same content does not replace the last one', a
   const record = '/run/cluster-os-accounting/dumped'
   const isKept = `${dump} && before=$(${written}) && rm ${record} && ${dump} &&
     test -e ${record} && test "$(${written})" = "$before"`
-  await untilThere(cluster.first, CONVERGED_MS, isKept)
+  await untilThere(cluster.first, isKept)
 })
 
 test.run()

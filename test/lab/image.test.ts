@@ -7,14 +7,11 @@ import { ensurePackage, Operator, putSeed } from '../../lab/agents.ts'
 import { SERVICE_PACKAGES, SERVICES_BASE } from '../../lab/image.ts'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/image', {
-  covers: ['images', 'agent/src/cli/image'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/image', { timeoutMs: LAB_LIMIT_MS })
 
 const WIFI = '/etc/wpa_supplicant/cluster-os.conf'
 const ISSUE = '/etc/issue.d/cluster-os.issue'
@@ -52,7 +49,7 @@ test('provisioning installs the package and the units, and starts no agent or se
 test('without a seed the machine takes a name, and the console says what is missing', async () => {
   await node.read('echo localhost > /etc/hostname; systemctl daemon-reload')
   await node.read('systemctl start cluster-os-first-boot cluster-os-console')
-  await untilThere(node, DEADLINE_MS, `test -s ${ISSUE}`)
+  await untilThere(node, `test -s ${ISSUE}`)
   const shown = await node.read(`cat ${ISSUE}`)
   assert.match(shown, /^name +node-[0-9a-f]{6}\naddresses +172\.29\..*\ncluster +not joined\n/)
   assert.match(shown, /^problem .*there is no seed/m)
@@ -63,10 +60,10 @@ test('a seed that comes later is applied before the agent removes it', async () 
   const seed = new Operator(lab.lab).seed('nodes', ['--no-wifi'])
   await node.read('systemctl start cluster-os.path')
   await putSeed(node.container, `${seed}ssh_keys: [${KEY}]\n`)
-  await untilThere(node, DEADLINE_MS, '! test -e /etc/cluster-os/seed.yml')
+  await untilThere(node, '! test -e /etc/cluster-os/seed.yml')
   assert.doesNotMatch(await node.read(`cat ${WIFI}`), /network=/)
   assert.equal(await node.read('tail -n 1 /root/.ssh/authorized_keys'), KEY)
-  await untilThere(node, DEADLINE_MS, `cluster-os members | grep -w ${name}`)
+  await untilThere(node, `cluster-os members | grep -w ${name}`)
 })
 
 test.run()

@@ -4,18 +4,15 @@ import { quoteWords } from '../../agent/src/engine/connection/quote.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { linksOf, PASSWORD } from './acceptance/students.ts'
-import { DEADLINE_MS, put, untilThere } from './agents.ts'
+import { put } from './agents.ts'
 import { startBareHub } from './bare-hub.ts'
 import { inBrowser, logIn } from './browser.ts'
 import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { classList } from './logins.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/invitations', {
-  covers: ['tasks/users', 'tasks/jupyterhub', 'agent/src/cli/users'],
-  timeoutMs: 600_000,
-  campaign: true,
-})
+const test = labSuite('lab/invitations', { timeoutMs: 600_000, campaign: true })
 
 const HUB = '--url https://hub.invalid'
 /** The request that the hub's gate passes on. */
@@ -32,11 +29,7 @@ const redeem = (student: number, password: string) =>
   lab.node.sh(quoteWords(['python3', '-c', REDEEM, links[student]?.split('#')[1] ?? '', password]))
 
 const untilListed = (student: number, state: string): Promise<void> =>
-  untilThere(
-    lab.node,
-    DEADLINE_MS,
-    `cluster-os user list | grep '^student.${student} .* ${state} '`,
-  )
+  untilThere(lab.node, `cluster-os user list | grep '^student.${student} .* ${state} '`)
 
 test.before(async () => {
   lab.cluster = await Cluster.start(1, 'users')

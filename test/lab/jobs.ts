@@ -1,9 +1,9 @@
 // SLURM jobs in a lab, as the user demo.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { untilThere } from './agents.ts'
-import { type Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { type Cluster } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
 export const asDemo = (node: TestNode, script: string): Promise<string> =>
   node.read(`cd /tmp && runuser -u demo -- sh -c ${quoteWord(script)}`)
@@ -24,7 +24,7 @@ export async function release(nodes: readonly TestNode[], name: string): Promise
 export async function untilState(node: TestNode, id: string, state: string): Promise<void> {
   const shown = `squeue --noheader --states all --jobs ${id} --format %T 2>&1`
   try {
-    await untilThere(node, CONVERGED_MS, `test "$(${shown})" = ${state}`)
+    await untilThere(node, `test "$(${shown})" = ${state}`)
   } catch (cause) {
     const { stdout } = await node.sh(`squeue -h -t all -j ${id} -o '%T (%r)' 2>&1`)
     throw new Error(`job ${id} is not ${state}, but ${stdout}`, { cause })
@@ -41,7 +41,7 @@ export async function untilReplicated(cluster: Cluster, leader: TestNode): Promi
   const newest = '"$(ls -t /var/lib/cluster-os/state/services/slurm/*-*.tar.gz | head -n 1)"'
   const held = (node: TestNode) =>
     node.sh(`tar -xzOf ${newest} var/lib/slurm/slurmctld/job_state | sha256sum`)
-  await untilSlowly('the standbys have the queue', async () => {
+  await until('the standbys have the queue', async () => {
     const now = await leader.read('sha256sum < /var/lib/slurm/slurmctld/job_state')
     const sums = await Promise.all(cluster.up.map(async (node) => (await held(node)).stdout.trim()))
     return (

@@ -1,17 +1,13 @@
 // (Campaign.) Seven nodes have five servers, and go back to a snapshot. It needs both cores.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { converge, untilServers, untilWritable } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/kubernetes-five', {
-  covers: ['tasks/kubernetes', 'tasks/lib', 'agent/src/cluster/controllers'],
-  timeoutMs: 1_700_000,
-  campaign: true,
-})
+const test = labSuite('lab/kubernetes-five', { timeoutMs: 1_700_000, campaign: true })
 
 let cluster: Cluster
 
@@ -38,7 +34,6 @@ test('of five servers two may die, and one of them goes back to a snapshot file'
   for (const node of cluster.up) {
     await untilThere(
       node,
-      2 * CONVERGED_MS,
       'kubectl --request-timeout=10s get configmap before recovered || ! sleep 3',
     )
     assert.match((await node.sh('kubectl get configmap after')).stderr, /NotFound/)

@@ -6,25 +6,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildHere, copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
-import { membersOn, overlayOf, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { membersOn, overlayOf } from './agents.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import * as kubernetes from './kubernetes.ts'
 import { nodesAt, type TestNode } from './nodes.ts'
 import { type AppsLab, apps, DATABASE } from './scenarios/apps.ts'
 import { untilSafe } from './shared.ts'
+import { until, untilThere } from './wait.ts'
 
-const suite = labSuite('lab/kubernetes', {
-  covers: [
-    'tasks/apps',
-    'tasks/jupyterhub',
-    'tasks/kubernetes',
-    'tasks/lib',
-    'agent/src/cluster/controllers',
-  ],
-  timeoutMs: 2_400_000,
-  campaign: true,
-})
+const suite = labSuite('lab/kubernetes', { timeoutMs: 2_400_000, campaign: true })
 
 const lab = {} as AppsLab
 let cluster: Cluster
@@ -49,11 +40,7 @@ suite.before(async () => {
 roles: {apps: {vars: {apps_group: class}}, jupyterhub: {vars: {jupyterhub_vscode: false}}}
 users: {demo: {groups: [class]}, other: {groups: [class]}}\n`)
   assert.equal((await operator.operate(`config apply ${file}`)).exitCode, 0)
-  await untilThere(
-    cluster.first,
-    3 * CONVERGED_MS,
-    'test -s /shared/kubernetes/access/other || ! sleep 3',
-  )
+  await untilThere(cluster.first, 'test -s /shared/kubernetes/access/other || ! sleep 3')
   await kubernetes.converge(cluster.first)
   Object.assign(lab, { cluster, operator, address })
 })
@@ -101,7 +88,7 @@ test('a fourth node joins as a worker, and a Service answers from every node', a
   assert.match(await late.read('kubectl get node node4 --no-headers'), / Ready +<none>/)
   await late.read('test ! -e /var/lib/cluster-os-kubernetes/server')
   assert.equal((await late.sh('kubectl auth can-i get secrets -n jupyter')).stdout.trim(), 'no')
-  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, kubernetes.ASK_HELLO)
+  for (const node of cluster.up) await untilThere(node, kubernetes.ASK_HELLO)
   for (const port of [6443, 10_250]) {
     const connect = (host: string) => late.sh(`timeout 2 bash -c '</dev/tcp/${host}/${port}'`)
     assert.equal((await connect(await overlayOf(operator.node))).exitCode, 0)
@@ -119,7 +106,7 @@ test('notebooks start again after an outage of the API', async () => {
     type filter hook input priority -2; tcp dport 6443 reject with tcp reset; }; }'`)
   try {
     const hasGivenUp = "grep -qs 'never recovered' /var/log/pods/jupyter_hub-*/hub/*.log"
-    await untilThere(hub, CONVERGED_MS, hasGivenUp)
+    await untilThere(hub, hasGivenUp)
   } finally {
     await onServers('nft delete table ip outage')
   }
@@ -136,7 +123,7 @@ test("the hub's node is killed: the hub returns, and a kernel elsewhere has its 
   await server.read(`kubectl uncordon ${hub.name}; sleep 5`)
   await cluster.kill(hub)
   const health = `curl -fskm 10 https://${cluster.first.ipv4}:30443/hub/health`
-  await untilThere(cluster.first, CONVERGED_MS, health)
+  await untilThere(cluster.first, health)
   assert.equal(await kubernetes.runCell(cluster.first, 'kubernetes', 'print(kept)'), '42')
   await cluster.restart(hub)
   await operator.operated('config set roles.jupyterhub.state off')
@@ -169,8 +156,8 @@ test('certificates that are due are renewed', async () => {
     await node.read(
       `systemctl stop cluster-os-kubernetes; ${age}; systemctl start cluster-os-kubernetes`,
     )
-    await untilThere(node, CONVERGED_MS, `test "$(sha256sum <${state}/kubectl.pem)" != '${before}'`)
-    await untilThere(node, CONVERGED_MS, 'kubectl get nodes')
+    await untilThere(node, `test "$(sha256sum <${state}/kubectl.pem)" != '${before}'`)
+    await untilThere(node, 'kubectl get nodes')
   }
   await kubernetes.untilServers(cluster, 3)
 })
@@ -184,23 +171,19 @@ test('a server dies: its pods move, the spare replaces it, and it returns as a w
   await cluster.kill(lost)
   await kubernetes.untilWritable(survivor, 'after-the-death')
   await kubernetes.untilMovedFrom(lost, survivor)
-  await untilThere(
-    worker,
-    CONVERGED_MS,
-    'kubectl --request-timeout=5s get configmap after-the-death',
-  )
+  await untilThere(worker, 'kubectl --request-timeout=5s get configmap after-the-death')
   await kubernetes.untilServers(cluster, 3)
   await cluster.restart(lost)
-  await untilThere(lost, CONVERGED_MS, 'test ! -e /var/lib/cluster-os-kubernetes/server')
-  await untilThere(lost, CONVERGED_MS, `kubectl get node ${lost.name} | grep 'Ready  *<none>'`)
-  await untilThere(lost, CONVERGED_MS, kubernetes.ASK_HELLO)
+  await untilThere(lost, 'test ! -e /var/lib/cluster-os-kubernetes/server')
+  await untilThere(lost, `kubectl get node ${lost.name} | grep 'Ready  *<none>'`)
+  await untilThere(lost, kubernetes.ASK_HELLO)
 })
 
 test('all nodes restart at once, and everything returns', async () => {
   const nodes = cluster.up
   await Promise.all(nodes.map((node) => cluster.kill(node)))
   await cluster.restart(...nodes)
-  for (const node of nodes) await untilThere(node, CONVERGED_MS, kubernetes.ASK_HELLO)
+  for (const node of nodes) await untilThere(node, kubernetes.ASK_HELLO)
   await kubernetes.untilServers(cluster, 3)
 })
 
@@ -212,12 +195,12 @@ test('a lost quorum is recovered by one command, and the former servers join afr
     /a recovery needs --snapshot/,
   )
   for (const node of lost) await cluster.kill(node)
-  await untilThere(survivor, CONVERGED_MS, 'cluster-os kubernetes recover')
+  await untilThere(survivor, 'cluster-os kubernetes recover')
   await kubernetes.untilWritable(survivor, 'after-the-loss')
   await survivor.read('kubectl get configmap before-the-loss')
   await cluster.restart(...lost)
   for (const node of lost) {
-    await untilThere(node, CONVERGED_MS, 'kubectl get configmap after-the-loss')
+    await untilThere(node, 'kubectl get configmap after-the-loss')
   }
   await kubernetes.untilServers(cluster, 3)
 })
@@ -230,7 +213,7 @@ test('a revoked server is removed, with its rights', async () => {
   cluster.lose(gone)
   await cluster.revoke(id)
   const [server] = (await kubernetes.untilServers(cluster, 3)) as [TestNode]
-  await untilSlowly('it is gone', async () => {
+  await until('it is gone', async () => {
     const left = await server.read('kubectl get nodes,clusterrolebindings -o yaml')
     return !left.includes(gone.name)
   })

@@ -2,9 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { membersOn, until, untilThere } from './agents.ts'
-import { type Cluster, CONVERGED_MS, statusOn, untilSlowly } from './cluster.ts'
+import { membersOn } from './agents.ts'
+import { type Cluster, statusOn } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
 const HELLO = `apiVersion: apps/v1
 kind: Deployment
@@ -51,7 +52,7 @@ export async function podNodes(node: TestNode, selector: string): Promise<string
 }
 
 export async function untilMovedFrom(dead: TestNode, node: TestNode): Promise<void> {
-  await untilSlowly('the pods run elsewhere', async () => {
+  await until('the pods run elsewhere', async () => {
     const nodes = await podNodes(node, 'app=hello')
     return nodes.length === 4 && !nodes.includes(dead.name)
   })
@@ -60,7 +61,6 @@ export async function untilMovedFrom(dead: TestNode, node: TestNode): Promise<vo
 export const untilWritable = (server: TestNode, name: string): Promise<void> =>
   untilThere(
     server,
-    CONVERGED_MS,
     `kubectl --request-timeout=10s create configmap ${name} || kubectl get configmap ${name}`,
   )
 
@@ -72,7 +72,7 @@ export async function serversOf(cluster: Cluster): Promise<TestNode[]> {
 }
 
 export async function untilServers(cluster: Cluster, count: number): Promise<TestNode[]> {
-  await untilSlowly(`${count} servers`, async () => (await serversOf(cluster)).length === count)
+  await until(`${count} servers`, async () => (await serversOf(cluster)).length === count)
   await cluster.ready('kubernetes')
   return serversOf(cluster)
 }
@@ -85,7 +85,7 @@ export async function converge(node: TestNode): Promise<void> {
     services = (await statusOn(node))?.services
     return services?.every(({ health }) => health === 'ok') === true
   }
-  await until('all services', 1_500_000, isReady, async () => JSON.stringify(services))
+  await until('all services', isReady, async () => JSON.stringify(services))
 }
 
 /** In the user's server `selftest`, which stays if it `isKept`. */

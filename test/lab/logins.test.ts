@@ -2,14 +2,11 @@
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { put, untilThere } from './agents.ts'
-import { CONVERGED_MS } from './cluster.ts'
+import { put } from './agents.ts'
 import { classList, isPassword, passwd, untilPassword } from './logins.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/logins', {
-  covers: ['tasks/lib', 'tasks/users', 'agent/src/cli/users'],
-  timeoutMs: 1_200_000,
-})
+const test = labSuite('lab/logins', { timeoutMs: 1_200_000 })
 const lab = new ServicesLab()
 
 test.before(() => lab.start('users'))
@@ -48,7 +45,7 @@ test('an expired or removed user loses open and new SSH sessions, and keeps the 
   for (const [at, ending] of ['add jane.doe --expires 2020-01-01', 'remove jane.doe'].entries()) {
     await lab.operator.operated('user add jane.doe --ssh-key /root/jane.pub --expires never')
     const session = node.sh(`${ssh} 'touch thesis-${at}; sleep 600'`)
-    await untilThere(second, CONVERGED_MS, `test -e /home/jane.doe/thesis-${at}`)
+    await untilThere(second, `test -e /home/jane.doe/thesis-${at}`)
     await lab.operator.operated(`user ${ending}`)
     assert.equal((await session).exitCode, 255)
     assert.equal((await node.sh(`${ssh} true`)).exitCode, 255)

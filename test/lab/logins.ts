@@ -1,14 +1,13 @@
 // Passwords on the nodes, as PAM sees them.
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { untilThere } from './agents.ts'
-import { CONVERGED_MS } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
 export const isPassword = (user: string, password: string): string =>
   `printf '%s\\0' ${quoteWord(password)} | unix_chkpwd ${user} nonull`
 
 export async function untilPassword(nodes: readonly TestNode[], user: string, password: string) {
-  for (const node of nodes) await untilThere(node, CONVERGED_MS, isPassword(user, password))
+  for (const node of nodes) await untilThere(node, isPassword(user, password))
 }
 
 export async function passwd(node: TestNode, user: string, old: string, fresh: string) {

@@ -1,10 +1,11 @@
 // The ways in which tests take a coordinator down, and bring it back.
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
-import { $ } from '../../lab/command.ts'
-import { DEADLINE_MS, membersOn, put, until } from './agents.ts'
+import { $ } from '../../tooling/command.ts'
+import { membersOn, put } from './agents.ts'
 import { askBy } from './gate/asker.ts'
 import type { TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 export interface Loss {
   readonly way: string
@@ -62,7 +63,7 @@ export const LOSSES: readonly Loss[] = [
 
 /** A coordinator that wakes with an old term logs that it is fenced, and no member obeys it. */
 async function untilFenced(one: TestNode): Promise<void> {
-  await until(`${one.name} says that it is fenced`, DEADLINE_MS, async () => {
+  await until(`${one.name} says that it is fenced`, async () => {
     return (
       (await one.sh("journalctl -u cluster-os | grep 'steps has .*: this node is fenced'"))
         .exitCode === 0

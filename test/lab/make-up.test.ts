@@ -3,18 +3,14 @@
 import assert from 'node:assert/strict'
 import { cpSync, existsSync, globSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ensureDaemon } from '../../lab/daemon.ts'
 import { makeLab, ROOT, RUN_UP } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { readTree } from '../ledger/ledger.ts'
 import { launch } from './trial.ts'
 
-const test = labSuite('lab/make-up', {
-  campaign: true,
-  covers: ['Makefile', 'agent', 'images', 'lab', 'tasks'],
-  timeoutMs: 3_600_000,
-})
+const test = labSuite('lab/make-up', { campaign: true, timeoutMs: 3_600_000 })
 
 /** Always the same path, so that a run removes the lab that a killed run has left. */
 const COPY = join(ROOT, '.cache/make-up')

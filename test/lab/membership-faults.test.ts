@@ -6,29 +6,15 @@ import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
 import { reportCounts } from '../tried.ts'
-import {
-  DEADLINE_MS,
-  deafen,
-  lastSaid,
-  loggedSince,
-  namesOn,
-  until,
-  untilAllList,
-} from './agents.ts'
+import { deafen, lastSaid, loggedSince, namesOn, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 const SPLITS = Number(process.env['COUNT'] ?? 1)
 const SPLIT_SECONDS = Number(process.env['SECONDS'] ?? 0)
 
 const test = labSuite('lab/membership-faults', {
   campaign: true,
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/gossip',
-    'agent/src/cluster/identity',
-    'agent/src/cluster/node',
-    'agent/src/cluster/protocol',
-  ],
   timeoutMs: LAB_LIMIT_MS + SPLITS * (SPLIT_SECONDS + 60) * 1000,
 })
 
@@ -57,14 +43,12 @@ const namesOf = (some: readonly TestNode[]): string[] => some.map(({ name }) => 
 async function untilAllHoldDead(
   some: readonly TestNode[],
   dead: readonly TestNode[],
-  limitMs: number,
 ): Promise<void> {
   const wanted = namesOf(dead).join()
   await Promise.all(
     some.map((one) =>
       until(
         `${one.name} holds ${wanted} dead`,
-        limitMs,
         async () => (await namesOn(one, 'dead')).join() === wanted,
         () => namesOn(one, 'dead').then((names) => names.join()),
       ),
@@ -81,7 +65,7 @@ test('ten agents that start together list one another', async () => {
   const seed = new Operator(lab.lab).seed('nodes')
   await Promise.all(lab.nodes.map((one) => putSeed(one.container, seed)))
   await Promise.all(lab.nodes.map((one) => one.read('systemctl start cluster-os')))
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
 })
 
 test('a node that hears nobody dies once, and is a member again when it hears', async () => {
@@ -94,7 +78,7 @@ test('a node that hears nobody dies once, and is a member again when it hears', 
   const sinceS = Date.now() / 1000
   const chain = 'chain in { type filter hook input priority 0; udp dport 4665 drop; }'
   await deaf.read(`nft 'table inet deaf { ${chain}; }'`)
-  await untilAllHoldDead(others, [deaf], DEADLINE_MS)
+  await untilAllHoldDead(others, [deaf])
   // For so long, from its death on, a member that is back would be on probation.
   const diedS = await lastOf(others, 'is dead')
   await pause(systemClock, Math.max(0, (diedS + 31) * 1000 - Date.now()))
@@ -105,7 +89,7 @@ test('a node that hears nobody dies once, and is a member again when it hears', 
   const own = await loggedSince(deaf, sinceS, 'member: is')
   assert.equal(own.length, others.length, `${deaf.name}: ${own.join('; ')}`)
   await deaf.read('nft flush ruleset')
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
 })
 
 /** Cuts the ten in two and heals them; seconds until the last was back everywhere. */
@@ -116,15 +100,12 @@ async function splitAndHeal(): Promise<number> {
     ...right.map((one) => deafen(one, left)),
   ])
   const cutMs = performance.now()
-  await Promise.all([
-    untilAllHoldDead(left, right, DEADLINE_MS),
-    untilAllHoldDead(right, left, DEADLINE_MS),
-  ])
+  await Promise.all([untilAllHoldDead(left, right), untilAllHoldDead(right, left)])
   await pause(systemClock, Math.max(0, SPLIT_SECONDS * 1000 - (performance.now() - cutMs)))
   // The first two nodes that reconnect spread the news to the others.
   const healedS = Date.now() / 1000
   await Promise.all(lab.nodes.map((one) => one.read('nft flush ruleset')))
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
   return (await lastOf(lab.nodes, 'is alive')) - healedS
 }
 
@@ -139,7 +120,7 @@ test('half of ten that lose their power at once are dead to the others, and nobo
   const [left, right] = [nodes(1, 5), nodes(6, 10)]
   const sinceS = Date.now() / 1000
   await Promise.all(right.map((one) => one.kill()))
-  await untilAllHoldDead(left, right, DEADLINE_MS)
+  await untilAllHoldDead(left, right)
   for (const one of left) {
     assert.deepEqual(await namesOn(one), namesOf(left))
     const deaths = await loggedSince(one, sinceS, 'is dead')

@@ -3,23 +3,14 @@
 // systemd nodes with the real package, asked by its own commands; the disk is a small tmpfs.
 import assert from 'node:assert/strict'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, loggedSince, membersOn, namesOn, put, until, untilAllList } from './agents.ts'
+import { loggedSince, membersOn, namesOn, put, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-const test = labSuite('lab/membership-hosts', {
-  campaign: true,
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/gossip',
-    'agent/src/cluster/identity',
-    'agent/src/cluster/node',
-    'agent/src/cluster/protocol',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/membership-hosts', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 4
 const FOLDER = '/var/lib/cluster-os'
@@ -58,7 +49,7 @@ test('nodes that have no IPv4 address find and list one another', async () => {
   await Promise.all(three.map((one) => one.read('ip -4 addr flush dev eth0')))
   const seed = operator.seed('nodes')
   await Promise.all(three.map((one) => installAgent(one.container, deb, seed)))
-  await untilAllList(three, three, DEADLINE_MS)
+  await untilAllList(three, three)
   for (const one of three) {
     for (const addresses of await addressesOf(one, three)) {
       assert.ok(addresses.length > 0 && addresses.every((text) => text.startsWith('[')))
@@ -79,7 +70,6 @@ async function untilAllKnow(
   const seen = () => Promise.all(wanted.map(({ one }) => addressesOf(one, on)))
   await until(
     `${wanted.map(({ text }) => text).join()} are ${isKnown ? '' : 'not '}known to all`,
-    DEADLINE_MS,
     async () =>
       (await seen()).every((lists, at) =>
         lists.every((list) => list.includes(wanted[at]?.text ?? '') === isKnown),
@@ -99,7 +89,7 @@ test('a second network of two members is known to all', async () => {
   await untilAllKnow(pair, nodes(1, 2, 3), address)
   await Promise.all(pair.map((one) => $`docker network disconnect ${second} ${one.container}`))
   await untilAllKnow(pair, nodes(1, 2, 3), address, false)
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3))
 })
 
 /** Waits until `cluster-os doctor` on a node finds this wrong. */
@@ -107,7 +97,6 @@ function untilFound(one: TestNode, what: RegExp): Promise<number> {
   const ask = () => one.sh('cluster-os doctor')
   return until(
     `doctor says ${what} on ${one.name}`,
-    DEADLINE_MS,
     async () => {
       const { exitCode, stdout } = await ask()
       return exitCode === 1 && what.test(stdout)
@@ -123,7 +112,7 @@ test('a member behind a firewall that shuts its port learns which one', async ()
   await one.read(`nft 'table inet shut { ${chain}; }'`)
   await untilFound(one, /is UDP port 4665 open both ways/)
   await one.read('nft delete table inet shut')
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3))
   // Recent send failures are still reported.
   assert.doesNotMatch((await one.sh('cluster-os doctor')).stdout, /UDP port 4665/)
 })
@@ -143,7 +132,7 @@ test('a member whose settings name a wrong interface learns that, and which ther
   }
   await put(one, Buffer.from(`${before}\n`), file)
   await one.read('cluster-os reload')
-  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3), nodes(1, 2, 3))
 })
 
 /** Takes all space there is on the disk of the agent. */
@@ -155,7 +144,6 @@ async function fill(one: TestNode): Promise<void> {
 async function untilLogged(one: TestNode, sinceS: number, words: string): Promise<void> {
   await until(
     `${one.name} says ${words}`,
-    DEADLINE_MS,
     async () => (await loggedSince(one, sinceS, words)).length > 0,
   )
 }
@@ -169,7 +157,7 @@ test('a node with a full disk says what it lacks, and joins once there is space'
   await installAgent(one.container, deb, operator.seed('late'))
   await untilLogged(one, sinceS, `cannot write ${FOLDER}/identity/.*no space left`)
   await one.read(`rm ${FOLDER}/fill`)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4))
 })
 
 test('a member whose disk is full stays one and says so', async () => {
@@ -183,7 +171,7 @@ test('a member whose disk is full stays one and says so', async () => {
   await other.read('cluster-os statement add /root/unused.statement')
   await untilLogged(one, sinceS, 'state: write failed .*no space left')
   assert.match(await one.read('cluster-os doctor || true'), /cannot write its state/)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4))
   assert.equal((await loggedSince(one, sinceS, 'Started')).length, 0)
 })
 
@@ -194,11 +182,9 @@ test('a start with a full disk waits for space and then is the member it was', a
   const sinceS = Date.now() / 1000
   await one.read('systemctl restart cluster-os')
   await untilLogged(one, sinceS, `cannot write ${FOLDER}/identity/boot: .*no space left`)
-  await until('node4 is dead', DEADLINE_MS, async () =>
-    (await namesOn(observer, 'dead')).includes(one.name),
-  )
+  await until('node4 is dead', async () => (await namesOn(observer, 'dead')).includes(one.name))
   await one.read(`rm ${FOLDER}/fill`)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4))
   assert.equal((await membersOn(one)).find(({ isSelf }) => isSelf)?.id, id)
   assert.match(await one.read('cluster-os doctor'), /no problems found/)
 })

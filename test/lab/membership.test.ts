@@ -4,21 +4,13 @@
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, deafen, membersOn, namesOn, until, untilAllList } from './agents.ts'
+import { deafen, membersOn, namesOn, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-const test = labSuite('lab/membership', {
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/gossip',
-    'agent/src/cluster/identity',
-    'agent/src/cluster/node',
-    'agent/src/cluster/protocol',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/membership', { timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 6
 
@@ -46,7 +38,7 @@ async function idOf(position: number): Promise<string> {
 }
 
 function untilDead(one: TestNode, names: readonly string[]): Promise<number> {
-  return until(`${one.name} holds ${names.join()} dead`, DEADLINE_MS, async () => {
+  return until(`${one.name} holds ${names.join()} dead`, async () => {
     return (await namesOn(one, 'dead')).join() === names.join()
   })
 }
@@ -54,7 +46,7 @@ function untilDead(one: TestNode, names: readonly string[]): Promise<number> {
 test('nodes with a seed and nothing else list one another', async () => {
   const seed = operator.seed('nodes')
   await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => installAgent(one.container, deb, seed)))
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
 })
 
 test('the seed is gone once it was used', async () => {
@@ -71,27 +63,23 @@ test('every node runs the same program', async () => {
 
 test('a member that leaves stays away until it is started', async () => {
   await node(2).read('cluster-os leave')
-  await until('node2 has left', DEADLINE_MS, async () =>
-    (await namesOn(node(1), 'left')).includes('node2'),
-  )
+  await until('node2 has left', async () => (await namesOn(node(1), 'left')).includes('node2'))
   // Longer than systemd waits before it starts an agent that has ended, and than a start takes.
   await pause(systemClock, 5000)
   assert.deepEqual(await namesOn(node(1), 'left'), ['node2'])
   assert.equal(await node(2).read('systemctl show -p ActiveState --value cluster-os'), 'inactive')
   await node(2).read('systemctl start cluster-os')
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
 })
 
 test('a node that loses its power is dead to all, and is the same node when it is back', async () => {
   const id = await idOf(3)
   await node(3).kill()
   for (const one of nodes(1, 2, 4, 5)) {
-    await until(`${one.name} knows`, DEADLINE_MS, async () =>
-      (await namesOn(one, 'dead')).includes('node3'),
-    )
+    await until(`${one.name} knows`, async () => (await namesOn(one, 'dead')).includes('node3'))
   }
   await node(3).start()
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
   assert.equal(await idOf(3), id)
 })
 
@@ -107,7 +95,7 @@ test('a split heals by itself', async () => {
     ...right.map((one) => untilDead(one, ['node1', 'node2'])),
   ])
   await Promise.all(nodes(1, 2, 3, 4, 5).map((one) => one.read('nft flush ruleset')))
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
 })
 
 test.campaign('a quarter of all datagrams lost kills nobody', async () => {
@@ -133,25 +121,25 @@ test('a new address of a member is known to all', async () => {
   await node(4).read(
     `ip addr del ${node(4).ipv4}/24 ${device}; ip addr add ${address}/24 ${device}`,
   )
-  await until('node1 knows the address', DEADLINE_MS, async () => {
+  await until('node1 knows the address', async () => {
     const member = (await membersOn(node(1))).find(({ hostname }) => hostname === 'node4')
     return member?.addresses[0] === `${address}:4665` && member.state === 'alive'
   })
   await node(4).read(
     `ip addr del ${address}/24 ${device}; ip addr add ${node(4).ipv4}/24 ${device}`,
   )
-  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5), DEADLINE_MS)
+  await untilAllList(nodes(1, 2, 3, 4, 5), nodes(1, 2, 3, 4, 5))
 })
 
 test.campaign('a node with a seed of another cluster is a cluster of its own', async () => {
   const others = new Operator(lab.lab, 'others')
   await putSeed(node(6).container, others.seed('nodes'))
   await node(6).read('systemctl start cluster-os')
-  await until('it runs', DEADLINE_MS, async () => (await namesOn(node(6))).length > 0)
+  await until('it runs', async () => (await namesOn(node(6))).length > 0)
   await pause(systemClock, 3000)
   assert.deepEqual(await namesOn(node(6)), ['node6'])
   assert.equal((await namesOn(node(1))).includes('node6'), false)
-  await until('doctor tells of the other cluster', DEADLINE_MS, async () =>
+  await until('doctor tells of the other cluster', async () =>
     (await node(6).read('cluster-os doctor || true')).includes('another cluster'),
   )
   await node(6).read('systemctl stop cluster-os; rm -rf /var/lib/cluster-os/*')
@@ -164,7 +152,7 @@ test('an expired seed lets nobody in', async () => {
   await node(6).read('systemctl start cluster-os')
   await pause(systemClock, 5000)
   assert.equal((await namesOn(node(1))).includes('node6'), false)
-  await until('doctor says so', DEADLINE_MS, async () =>
+  await until('doctor says so', async () =>
     /expired/.test(await node(6).read('cluster-os doctor || true')),
   )
   await node(6).read('systemctl stop cluster-os; rm -rf /var/lib/cluster-os/*')
@@ -176,8 +164,8 @@ test('a revoked node is out and stays out', async () => {
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${'base64 -d > /root/r && cluster-os statement add /root/r'}`
   assert.match(put.stdout, /accepted/)
-  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4), DEADLINE_MS)
-  await until('it says itself that it is alone, and why that may be', DEADLINE_MS, async () => {
+  await untilAllList(nodes(1, 2, 3, 4), nodes(1, 2, 3, 4))
+  await until('it says itself that it is alone, and why that may be', async () => {
     const said = await node(5).read('cluster-os status; cluster-os doctor || true')
     return /no other member answers[^]*A revoked node also gets no answers/.test(said)
   })

@@ -11,10 +11,7 @@ import { runSite } from './engine.ts'
 import hostile from './hostile.json' with { type: 'json' }
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/mesh', {
-  covers: ['agent/src/engine', 'playbooks', 'tasks/wireguard'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/mesh', { timeoutMs: LAB_LIMIT_MS })
 
 const FIRST = 3
 const COUNT = 5

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import {
   differences,
   readAnswers,
@@ -20,10 +20,7 @@ import { ensureAnsible } from '../oracle.ts'
 import { clusterOs } from './engine.ts'
 import { LAB_LIMIT_MS, type Started, startNodes } from './nodes.ts'
 
-const test = labSuite('lab/modules', {
-  covers: ['agent/src/engine', 'test/engine/playbook/oracle'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/modules', { timeoutMs: LAB_LIMIT_MS })
 
 const FOLDER = join(ROOT, 'test/engine/modules/oracle')
 

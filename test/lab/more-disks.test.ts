@@ -1,22 +1,17 @@
 // `cluster-os disk add` on loop devices: a scratch disk, interrupted moves and missing disks.
 // vm/upkeep.test.ts covers what containers lack: udev, fsck and the immutable mount point.
 import assert from 'node:assert/strict'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
 import { Cluster } from './cluster.ts'
 import { allowDisks, connectDisk } from './disks.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { asUser, brickOf, untilSafe, untilStatus } from './shared.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/more-disks', {
-  covers: ['tasks/lib', 'tasks/shared', 'tasks/slurm', 'tasks/system'],
-  campaign: true,
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/more-disks', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 const [BRICKS, SCRATCH] = ['/srv/cluster-os-shared', '/var/lib/slurm/job-tmp']
-const WAIT_MS = 120_000
 
 type Three = [TestNode, TestNode, TestNode]
 let cluster: Cluster
@@ -26,21 +21,21 @@ let disk: string
 
 const add = (device: string, use: string): string =>
   `cluster-os disk add node3 ${device} --for ${use} ${signing}`
-const until = (node: TestNode, script: string) => untilThere(node, WAIT_MS, script)
-const untilShown = (text: string) => until(one, `sleep 1; cluster-os status | grep -q '${text}'`)
-const untilIdle = () => until(one, 'sinfo -h -n node3 -o %T | grep -qx idle')
+const untilShown = (text: string) =>
+  untilThere(one, `sleep 1; cluster-os status | grep -q '${text}'`)
+const untilIdle = () => untilThere(one, 'sinfo -h -n node3 -o %T | grep -qx idle')
 const diskOfJob = (): Promise<string> =>
   one.read(
     asUser('nobody', `srun -I60 -w node3 sh -c 'touch $TMPDIR/x && findmnt -no SOURCE -T $TMPDIR'`),
   )
 
-const pauseHeal = () => until(one, 'gluster volume heal shared disable')
+const pauseHeal = () => untilThere(one, 'gluster volume heal shared disable')
 const sums = async (node: TestNode): Promise<string> =>
   node.read(`cd ${await brickOf(node)}/public; find -type f | sort | xargs cksum | cksum`)
 
 async function healOnceShown(text: string): Promise<void> {
   await untilShown(text)
-  await until(one, 'gluster volume heal shared enable')
+  await untilThere(one, 'gluster volume heal shared enable')
 }
 
 async function assertInService(): Promise<void> {
@@ -60,10 +55,10 @@ while True: signal.pause()`
   )
   try {
     await one.read(`systemd-run -G -u move -E HOME=/root ${add(disk, 'shared')}`)
-    await until(three, 'rm /run/copying 2>&-')
+    await untilThere(three, 'rm /run/copying 2>&-')
     await two.read('date | dd of=$(mktemp -p /shared/public) conv=fsync')
     await interrupt()
-    await until(three, '! pgrep -f "add-dis[k]"')
+    await untilThere(three, '! pgrep -f "add-dis[k]"')
   } finally {
     await three.sh('systemctl stop lease')
   }
@@ -108,8 +103,8 @@ test('a server boots without its disks: /shared goes on, the node takes no jobs,
   await bootWithoutDisks()
   await untilShown('the scratch disk of node3 is missing')
   await untilStatus(cluster, /^2 of 3 copies up \(node3 down\)/)
-  await until(one, `sinfo -h -n node3 -o %E | grep -q '${SCRATCH} does not answer'`)
-  await until(three, 'echo later | dd of=/shared/public/later conv=fsync')
+  await untilThere(one, `sinfo -h -n node3 -o %E | grep -q '${SCRATCH} does not answer'`)
+  await untilThere(three, 'echo later | dd of=/shared/public/later conv=fsync')
   await two.read('cd /shared/public; seq 100 | split -l 1 -a 3')
   assert.equal(await three.read(`find ${BRICKS} ${SCRATCH} -mindepth 1`), '')
 })

@@ -4,15 +4,12 @@ import { generateKeyPairSync } from 'node:crypto'
 import { fingerprintOf } from '../../tasks/netboot/commands/seal.ts'
 import { labSuite } from '../harness.ts'
 import { isRunning } from './cards.ts'
-import { Cluster, untilSlowly } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import type { TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
-const test = labSuite('lab/netboot', {
-  campaign: true,
-  covers: ['tasks/netboot', 'agent/src/cli/image'],
-  timeoutMs: 600_000,
-})
+const test = labSuite('lab/netboot', { campaign: true, timeoutMs: 600_000 })
 
 const START = 'netboot start /root/image/small.img.zst'
 const { publicKey } = generateKeyPairSync('x25519')
@@ -72,7 +69,7 @@ test("`shutdown` switches the node off in spite of the server's inhibitor lock",
   assert.match((await operator.operate(START)).stdout, /serves the installer/)
   assert.match(await node.read('systemd-inhibit --list'), /netboot/)
   assert.match((await operator.operate('shutdown')).stdout, /the nodes power off/)
-  await untilSlowly(
+  await until(
     'the node is off',
     async () => !(await isRunning(node)),
     () => node.read('journalctl -n 20'),

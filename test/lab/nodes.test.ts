@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { $ } from '../../lab/command.ts'
 import { listContainers, removeStale } from '../../lab/containers.ts'
 import { cutLink, healLink, losePackets } from '../../lab/links.ts'
 import { LABEL_PROJECT, LABEL_RUN, PROJECT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
-const test = labSuite('lab/nodes', { covers: ['lab'], timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/nodes', { timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 3
 const LOSS_PERCENT = 50

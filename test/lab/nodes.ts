@@ -4,7 +4,6 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { GenericContainer, type StartedTestContainer } from 'testcontainers'
-import { $ } from '../../lab/command.ts'
 import { awaitRunning, removeStale } from '../../lab/containers.ts'
 import { ensureDaemon } from '../../lab/daemon.ts'
 import { DEFAULT_BASE, ensureImage } from '../../lab/image.ts'
@@ -13,6 +12,7 @@ import { ensureClientKey, giveIdentity, makeIdentity, writeKnownHosts } from '..
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { describeNode, type NodeDescription } from '../../lab/node.ts'
 import { currentRun, type Lab, makeLab, ROOT, RUN_UP, removeFolder } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { onLabFailure } from '../harness.ts'
 
 // Its cleaning container comes from a registry, and the labels of a run do the same work.

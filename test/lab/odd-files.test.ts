@@ -6,23 +6,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { SERVICES_BASE } from '../../lab/image.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import { Cluster } from './cluster.ts'
 import { addDisk } from './disks.ts'
 import { Environments } from './environments.ts'
 import { startNodes } from './nodes.ts'
 import { brickOf } from './shared.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/odd-files', {
-  covers: ['tasks/backup', 'tasks/shared'],
-  timeoutMs: 900_000,
-  campaign: true,
-})
+const test = labSuite('lab/odd-files', { timeoutMs: 900_000, campaign: true })
 
 const SERVICES = 'users,shared'
 const ODD_FILES = readFileSync(join(ROOT, 'tasks/backup/tests/odd_files.py'), 'utf8')
@@ -49,7 +45,7 @@ test.before(async () => {
   lab.operator = await Environments.on(lab.node, lab.cluster)
   await lab.cluster.ready('shared')
   await lab.operator.operated('user add demo')
-  await untilThere(lab.node, DEADLINE_MS, 'test -d /shared/home/demo')
+  await untilThere(lab.node, 'test -d /shared/home/demo')
   await addDisk(lab.node, 'usb', 512)
 })
 
@@ -66,7 +62,7 @@ test('odd files, and files that change or vanish, give a complete backup', async
   assert.match(await lab.fromOutside(...setup), /^backed up .* were new$/m)
   await lab.node.read('systemctl stop churn; cluster-os backup check')
   await $`docker exec ${lab.node.container} tar -C /srv/usb -c backup | tar -C ${kept} -x`
-  await untilThere(lab.node, DEADLINE_MS, "cluster-os status | grep '^copies.*restore-test'")
+  await untilThere(lab.node, "cluster-os status | grep '^copies.*restore-test'")
 })
 
 test('a target that is refused gets no recovery file', async () => {
@@ -94,7 +90,7 @@ test('an unreadable path is named to its owner and the operator', async () => {
 test('during a backup its disk stays mounted, and a shutdown names it', async () => {
   await lab.as('demo', 'truncate -s 1T huge')
   await lab.node.read('systemd-run -qG cluster-os backup now')
-  await untilThere(lab.node, DEADLINE_MS, "pgrep -f '^restic .* backup --json'")
+  await untilThere(lab.node, "pgrep -f '^restic .* backup --json'")
   assert.match((await lab.node.sh('umount /srv/usb')).stderr, /busy/)
   assert.match(await lab.operate('shutdown'), /a backup is running/)
   await $`docker wait ${lab.node.container}`

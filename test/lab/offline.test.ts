@@ -4,17 +4,13 @@ import assert from 'node:assert/strict'
 import { packParts } from '../../images/pack.ts'
 import { copyPacked, PACKED, packedFile } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/offline', {
-  covers: ['images', 'tasks'],
-  timeoutMs: 1_700_000,
-  campaign: true,
-})
+const test = labSuite('lab/offline', { timeoutMs: 1_700_000, campaign: true })
 
 let cluster: Cluster
 let operator: Environments
@@ -53,9 +49,8 @@ test("users see the stick's environment, and the operator can remove it", async 
     /^demo .* in use +2\/2$/m,
   )
   await operator.operated('env remove demo')
-  for (const node of nodes)
-    await untilThere(node, CONVERGED_MS, '! ls -d /opt/cluster-os/envs/demo/*')
-  await untilThere(nodes[0], CONVERGED_MS, "cluster-os env list | grep -q '^no environments'")
+  for (const node of nodes) await untilThere(node, '! ls -d /opt/cluster-os/envs/demo/*')
+  await untilThere(nodes[0], "cluster-os env list | grep -q '^no environments'")
 })
 
 test.run()

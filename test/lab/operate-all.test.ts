@@ -7,11 +7,7 @@ import { labSuite } from '../harness.ts'
 import { type Started, startNodes } from './nodes.ts'
 import { Workstation } from './workstation.ts'
 
-const test = labSuite('lab/operate-all', {
-  covers: ['agent/src/cli/operate', 'agent/src/cli/operator', 'agent/src/cli/remote', 'tasks'],
-  timeoutMs: 1_700_000,
-  campaign: true,
-})
+const test = labSuite('lab/operate-all', { timeoutMs: 1_700_000, campaign: true })
 
 const SIGNED = '--password-file /root/password'
 

@@ -6,10 +6,7 @@ import { isCampaign, labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
 import { Workstation } from './workstation.ts'
 
-const test = labSuite('lab/operate', {
-  covers: ['agent/src/cli', 'tasks/slurm', 'tasks/users'],
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/operate', { timeoutMs: 2 * LAB_LIMIT_MS })
 
 const SIGNED = '--password-file /root/password'
 const SERVICES = isCampaign ? 'users,slurm' : 'slurm'

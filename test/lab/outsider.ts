@@ -1,5 +1,5 @@
 // A container on a lab's network that is no member, and that routes through one of the nodes.
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import type { TestNode } from './nodes.ts'
 
 export type Target = readonly [protocol: string, host: string, port: number]

@@ -5,11 +5,7 @@ import { isCampaign, labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 import { packageTests } from './package.ts'
 
-const test = labSuite('lab/package-ubuntu2404', {
-  campaign: true,
-  covers: ['agent/package', 'agent/package.ts', 'agent/deb.ts', 'agent/build.ts'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/package-ubuntu2404', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
 if (!isCampaign || (await isWithinReach('ubuntu2404'))) packageTests(test, 'ubuntu2404')
 else test.skip('Ubuntu 24.04', 'its archive does not answer')

@@ -5,11 +5,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { programDigest } from '../../agent/src/cli/common/program-digest.ts'
 import { ensurePackage, installAgent, nodesWithout, Operator, putSeed } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import type { Suite } from '../harness.ts'
-import { DEADLINE_MS, membersOn, until, untilAllList, untilThere } from './agents.ts'
+import { membersOn, untilAllList } from './agents.ts'
 import { nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
 const DEB = '/root/cluster-os.deb'
 const NEWER = '/root/cluster-os-newer.deb'
@@ -73,7 +74,7 @@ function testInstalling(test: Suite): void {
 
   test('a seed that comes later starts the agent, which joins', async () => {
     await putSeed(node().container, operator.seed('second'))
-    await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+    await untilAllList(lab.nodes, lab.nodes)
     id = await idOn(node())
   })
 
@@ -112,7 +113,7 @@ function testUpgrading(test: Suite): void {
     assert.equal(await versionOn(node()), NEWER_VERSION)
     await untilSelf(node(), id)
     assert.notEqual(await mainPid(node()), pid)
-    await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+    await untilAllList(lab.nodes, lab.nodes)
     assert.equal(await idSeenBy(first(), node()), id)
     assert.match(await node().read(`cat ${SETTINGS}`), /^# of this machine\nlabels: /)
     assert.equal(await failedUnits(node()), '')
@@ -147,7 +148,7 @@ function testRemoving(test: Suite): void {
     await node().read(`test -e ${SETTINGS} && test -d /var/lib/cluster-os/identity`)
     await apt(node(), `install ${DEB}`)
     await untilSelf(node(), id)
-    await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+    await untilAllList(lab.nodes, lab.nodes)
     assert.equal(await idSeenBy(first(), node()), id)
   })
 
@@ -208,7 +209,7 @@ function testFailingAgent(test: Suite): void {
 mkdir ${overrides} && printf '[Service]\\nRestart=no\\n' > ${overrides}/once.conf`)
     await putSeed(node().container, operator.seed('fourth'))
     await node().read('systemctl daemon-reload && systemctl start cluster-os')
-    await untilThere(node(), DEADLINE_MS, 'systemctl is-failed cluster-os')
+    await untilThere(node(), 'systemctl is-failed cluster-os')
     await apt(node(), 'remove cluster-os')
     assert.equal(await failedUnits(node()), '')
   })
@@ -283,5 +284,5 @@ async function idSeenBy(node: TestNode, other: TestNode): Promise<string> {
 
 async function untilSelf(node: TestNode, id: string): Promise<void> {
   const isThere = async () => (await idOn(node)) === id
-  await until(`${node.name} is ${id}`, DEADLINE_MS, isThere, () => idOn(node))
+  await until(`${node.name} is ${id}`, isThere, () => idOn(node))
 }

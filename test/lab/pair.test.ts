@@ -5,21 +5,12 @@ import assert from 'node:assert/strict'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, until, untilThere } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { hasSteps, stepsEnded } from './steps.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/pair', {
-  campaign: true,
-  covers: [
-    'agent/src/cluster/election',
-    'agent/src/cluster/placement',
-    'agent/src/cluster/reconciler',
-    'agent/src/cluster/rollout',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/pair', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
 let lab: Started
 let desired: Desired
@@ -32,7 +23,7 @@ test.before(async () => {
   const seed = desired.operator.seed('nodes')
   await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, seed, true)))
   const first = lab.nodes[0] as TestNode
-  await until('there is a voter', DEADLINE_MS, async () => (await voterIn(first)) !== undefined)
+  await until('there is a voter', async () => (await voterIn(first)) !== undefined)
   bundles = [await desired.push('motd', first), await desired.push('steps', first)]
 })
 
@@ -61,7 +52,7 @@ async function setDesired(word: string, by: TestNode): Promise<void> {
 const greets = (word: string): string => `grep -qsx ${word} /etc/motd`
 
 const untilBoth = (one: TestNode, word: string): Promise<void> =>
-  untilThere(one, DEADLINE_MS, `${greets(word)} && ${stepsEnded(word)}`)
+  untilThere(one, `${greets(word)} && ${stepsEnded(word)}`)
 
 test('the death of who does not decide stops nothing', async () => {
   const voter = await voterIn(lab.nodes[0] as TestNode)
@@ -81,13 +72,13 @@ test('the death of who decides leaves the other its own, and a word of what to d
   const other = lab.nodes.find((one) => one !== voter)
   assert.ok(voter !== undefined && other !== undefined)
   await voter.kill()
-  await until('it says so', DEADLINE_MS, async () => {
+  await until('it says so', async () => {
     const status = await other.read('cluster-os status')
     return /nobody can be elected.*voters reset --to/.test(status)
   })
   await setDesired('left', other)
-  await untilThere(other, DEADLINE_MS, greets('left'))
-  await untilThere(other, DEADLINE_MS, `cluster-os doctor | grep -q 'are dead: ${voter.name}'`)
+  await untilThere(other, greets('left'))
+  await untilThere(other, `cluster-os doctor | grep -q 'are dead: ${voter.name}'`)
   assert.equal(await hasSteps(other, 'left'), false)
   assert.notEqual(await other.read('wg show cos0 peers'), '')
   await voter.start()

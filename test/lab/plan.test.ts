@@ -15,10 +15,7 @@ import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from 
 import { MOVES, type Move, PREPARE } from './plan/moves.ts'
 import { access } from './trial.ts'
 
-const test = labSuite('lab/plan', {
-  covers: ['agent/src/engine', 'agent/src/cli/run', 'test/lab/plan'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/plan', { timeoutMs: LAB_LIMIT_MS })
 
 let lab: Started
 let folder: string

@@ -5,20 +5,16 @@ import assert from 'node:assert/strict'
 import { cpus } from 'node:os'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { reportCounts } from '../tried.ts'
-import { DEADLINE_MS, loggedSince, untilAllList } from './agents.ts'
+import { loggedSince, untilAllList } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 20)
 const NODES = 5
 
-const test = labSuite('lab/pressure', {
-  campaign: true,
-  covers: ['agent/src/cluster/agent', 'agent/src/cluster/gossip', 'agent/package'],
-  timeoutMs: LAB_LIMIT_MS + SECONDS * 1000,
-})
+const test = labSuite('lab/pressure', { campaign: true, timeoutMs: LAB_LIMIT_MS + SECONDS * 1000 })
 
 let lab: Started
 
@@ -29,10 +25,10 @@ test.before(async () => {
   const seed = new Operator(lab.lab).seed('nodes')
   await Promise.all(lab.nodes.map((one) => putSeed(one.container, seed)))
   await Promise.all(lab.nodes.map((one) => one.read('systemctl start cluster-os')))
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
   // What protects an agent must also protect the one that systemd starts in its place.
   await lab.nodes[0]?.read('systemctl kill -s KILL cluster-os')
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
 })
 
 test.after(async () => {
@@ -85,7 +81,7 @@ test('with all cores spinning and memory short nobody is taken for dead', async 
     const faults = (await majorFaults(agent)) - (faultsBefore[at] ?? 0)
     assert.ok(faults <= MAX_MAJOR_FAULTS, `${agent[0].name} read its agent's code ${faults} times`)
   }
-  await untilAllList(lab.nodes, lab.nodes, DEADLINE_MS)
+  await untilAllList(lab.nodes, lab.nodes)
 })
 
 test('where nothing may be locked that is told, with what helps, and no unit fails', async () => {

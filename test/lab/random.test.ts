@@ -17,10 +17,7 @@ const MIN_SHARE = Number(process.env['SHARE'] ?? 0.99)
 const SEED = Number(process.env['SEED'] ?? 61)
 const SECONDS_EACH = 20
 
-const test = labSuite('lab/random', {
-  covers: ['agent/src/engine'],
-  timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000,
-})
+const test = labSuite('lab/random', { timeoutMs: LAB_LIMIT_MS + COUNT * SECONDS_EACH * 1000 })
 
 const matches = async (trial: Trial) => (await matchingVersion(trial)) !== undefined
 

@@ -5,15 +5,13 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { awaitPings } from '../../lab/pings.ts'
 import { labSuite } from '../harness.ts'
-import { overlayOf, put, untilThere } from './agents.ts'
+import { overlayOf, put } from './agents.ts'
 import { Cluster, CONVERGED_MS } from './cluster.ts'
 import { clusterOs, runSite } from './engine.ts'
 import { LAB_LIMIT_MS, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/real-machines', {
-  covers: ['agent/src/cluster/gate', 'tasks/wireguard', 'agent/package'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/real-machines', { timeoutMs: LAB_LIMIT_MS })
 
 /** What Ubuntu's AppArmor profile allows: no key file outside /etc/wireguard, not even as input. */
 const CONFINED_WG = `#!/bin/sh
@@ -37,11 +35,11 @@ test("a mesh that fails says why in its unit's journal, with the way out", async
   await one.read('ip route add blackhole 10.0.0.0/8')
   await cluster.join(one)
   const said = "journalctl -u cluster-os-mesh | grep 'mesh has failed: .*overlaps.*init --ipv4'"
-  await untilThere(one, CONVERGED_MS, said)
+  await untilThere(one, said)
 })
 
 test.campaign('doctor reports a mesh that never came up', async () => {
-  await untilThere(one, CONVERGED_MS, "cluster-os doctor | grep 'mesh has never come up'")
+  await untilThere(one, "cluster-os doctor | grep 'mesh has never come up'")
 })
 
 test('the mesh needs no archive, no package wireguard-go and no key file for wg', async () => {
@@ -56,7 +54,7 @@ test('the mesh needs no archive, no package wireguard-go and no key file for wg'
 
 test("the gate accepts connections after the machine's own SSH was stopped", async () => {
   const scan = `ssh-keyscan -t ed25519 -p 4665 ${await overlayOf(two)} | grep ssh-ed25519`
-  await untilThere(one, CONVERGED_MS, scan)
+  await untilThere(one, scan)
   await two.read('systemctl stop ssh')
   await one.read(scan)
   await two.read('systemctl start ssh')
@@ -86,7 +84,7 @@ test.campaign('a tunnel leaves a first address that lies on another wire', async
       echo 'advertise: [${own}:4665]' > /etc/cluster-os/agent.yml; cluster-os reload`)
   }
   const listed = "grep '^Endpoint = 192.0.2' /etc/cluster-os/wireguard/cos0.conf"
-  for (const node of [one, two]) await untilThere(node, CONVERGED_MS, listed)
+  for (const node of [one, two]) await untilThere(node, listed)
   // As after a boot, neither knows the other's last endpoint.
   for (const node of [one, two]) await node.read('systemctl stop cos0; rm /run/cos0.endpoints')
   for (const node of [one, two]) await node.read('ip neigh flush dev vethnas; systemctl start cos0')

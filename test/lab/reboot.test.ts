@@ -6,15 +6,7 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { rowOf, type Tried, tryOut } from './trial.ts'
 
-const test = labSuite('lab/reboot', {
-  covers: [
-    'agent/src/engine/connection',
-    'agent/src/engine/executor',
-    'agent/src/engine/modules',
-    'agent/src/engine/run',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/reboot', { timeoutMs: LAB_LIMIT_MS })
 
 const BOOT = { boot_time_command: 'cat /run/boot-number' }
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
-import { ensurePrograms } from '../../lab/programs.ts'
 import { type Lab, ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
+import { ensurePrograms } from '../../tooling/programs.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
 export interface Release {

@@ -3,25 +3,21 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { $ } from '../../lab/command.ts'
 import { packedFile } from '../../lab/packed.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { copiedScriptTests } from './acceptance/copied-scripts.ts'
 import { dataVersionTests } from './acceptance/data-sets.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { overlayOf, untilThere } from './agents.ts'
-import { CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { overlayOf } from './agents.ts'
 import { assertNothingPending } from './costs.ts'
 import { untilState } from './jobs.ts'
 import { converge } from './kubernetes.ts'
 import { closeRoutesOut, trafficOf } from './traffic.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/research', {
-  covers: ['tasks', 'examples', 'playbooks'],
-  campaign: true,
-  timeoutMs: 1_700_000,
-})
+const test = labSuite('lab/research', { campaign: true, timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
 const ENVIRONMENTS = ['demo', 'mpich', 'pytorch', 'ray'] as const
 const USERS = ['demo', 'other']
@@ -70,12 +66,12 @@ copiedScriptTests(test, lab)
 test('names: the selftest finds a second address, and the agent takes it away', async () => {
   const node = lab.nodes[1]
   await lab.operate('pause mesh --for 1h')
-  await untilThere(node, CONVERGED_MS, 'cluster-os config show | grep -q paused')
+  await untilThere(node, 'cluster-os config show | grep -q paused')
   await node.read('echo 127.0.1.1 node2.example node2 >>/etc/hosts')
   const { stdout } = await lab.node.sh('cluster-os selftest | sed /node.names/q')
   await lab.operate('unpause mesh')
   assert.match(stdout, /^failed +node names +node2 is \S*127\.0\.1\.1\S* on itself/im)
-  await untilThere(node, CONVERGED_MS, `test "$(hostname -i)" = ${await overlayOf(node)}`)
+  await untilThere(node, `test "$(hostname -i)" = ${await overlayOf(node)}`)
   assert.match(await node.read('getent hosts node2.example'), /^127\.0\.1\.1 /)
 })
 
@@ -94,7 +90,7 @@ test('ssh: a process of an expired user gets no login', async () => {
 
 test('scrontab runs a job at its time', async () => {
   await lab.as('demo', "rm -f ticks; echo '* * * * * echo tick >>ticks' | scrontab -")
-  await untilThere(lab.node, CONVERGED_MS, 'grep -q tick ~demo/ticks')
+  await untilThere(lab.node, 'grep -q tick ~demo/ticks')
   await lab.as('demo', 'scrontab -r')
 })
 
@@ -205,14 +201,14 @@ test('training loses a node, is requeued, and ends with the weights of an undist
   const expected = weights(await batch('demo', words))
   const job = await lab.as('demo', `sbatch --parsable ${words}`)
   const output = () => lab.node.read(`cat ~demo/slurm-${job}.out`)
-  await untilThere(lab.node, CONVERGED_MS, `test -e ~demo/checkpoint-${job}.pt`)
+  await untilThere(lab.node, `test -e ~demo/checkpoint-${job}.pt`)
   const found = await Promise.all(lab.nodes.map((node) => node.sh('pgrep -u demo -f train.py')))
   const victim = lab.nodes.findLast((_, at) => found[at]?.exitCode === 0) ?? assert.fail()
   await lab.cluster.kill(victim)
   // SLURM needs two minutes to requeue it, and then holds it for two more.
   await untilState(lab.node, job, 'PENDING')
-  await untilSlowly('the job resumes', async () => (await output()).includes(' resumes '), output)
-  await untilSlowly('the job ends', async () => (await output()).includes('weights: '), output)
+  await until('the job resumes', async () => (await output()).includes(' resumes '), output)
+  await until('the job ends', async () => (await output()).includes('weights: '), output)
   assert.match(await output(), /^rank 1 resumes after step \d+00$/m)
   assert.equal(weights(await output()), expected)
   await lab.cluster.restart(victim)

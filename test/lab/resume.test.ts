@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readdirSync, readFileSync, watch } from 'node:fs'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { isCampaign, labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
 import { reportCounts } from '../tried.ts'
@@ -16,10 +16,7 @@ import { type Running, start } from './trial.ts'
 
 const COUNT = process.env['COUNT'] ?? (isCampaign ? '5' : '1')
 
-const test = labSuite('lab/resume', {
-  covers: ['agent/src/engine', 'agent/src/cli/run'],
-  timeoutMs: COUNT === 'all' ? 60 * 60_000 : LAB_LIMIT_MS,
-})
+const test = labSuite('lab/resume', { timeoutMs: COUNT === 'all' ? 60 * 60_000 : LAB_LIMIT_MS })
 
 const NODES = 5
 

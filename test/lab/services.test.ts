@@ -6,26 +6,16 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
 import { isCampaign, labSuite } from '../harness.ts'
-import { membersOn, put, untilAllList, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, statusOn, untilSlowly } from './cluster.ts'
+import { membersOn, put, untilAllList } from './agents.ts'
+import { Cluster, statusOn } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { firewall } from './scenarios/firewall.ts'
 import { quorum } from './scenarios/quorum.ts'
 import { rolling } from './scenarios/rolling.ts'
 import { slowMembers } from './scenarios/slow-members.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/services', {
-  covers: [
-    'agent/src/cluster',
-    'agent/src/cli/config',
-    'agent/src/cli/node',
-    'examples/etcd',
-    'tasks/lib',
-    'tasks/wireguard',
-    'test/fixtures/bundles',
-  ],
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/services', { timeoutMs: 2 * LAB_LIMIT_MS })
 
 let cluster: Cluster
 const bundles = new Map<string, string>()
@@ -104,10 +94,7 @@ test('site role: role move takes the service, its address and its last state to 
   assert.equal(await count(next, 'POST'), '4')
   await before.read(`cluster-os role counter move ${names.get(next)}`)
   await cluster.ready('counter', ({ leader }) => leader === names.get(next))
-  await untilSlowly(
-    'the count is there',
-    async () => (await count(before, 'GET').catch(String)) === '4',
-  )
+  await until('the count is there', async () => (await count(before, 'GET').catch(String)) === '4')
   assert.deepEqual(await cluster.running('counter'), [next.name])
 })
 
@@ -130,12 +117,12 @@ test('site role: a hung agent loses its service before another node starts it, w
   cluster.lose(before)
   const newest =
     'tar -xzOf "$(ls -t /var/lib/cluster-os/state/services/counter/*-*.tar.gz | head -n 1)"'
-  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, `test "$(${newest})" = 5`)
+  for (const node of cluster.up) await untilThere(node, `test "$(${newest})" = 5`)
   await before.read('systemctl kill --kill-whom=main --signal=STOP cluster-os')
   const next = named(
     (await cluster.ready('counter', ({ leader }) => leader !== names.get(before))).leader,
   )
-  await untilSlowly(
+  await until(
     'the count is there',
     async () => (await count(cluster.first, 'GET').catch(String)) === '5',
   )
@@ -170,22 +157,18 @@ test('site role: a long task shows as started, holds back the role after it, and
   const command =
     'touch /root/first-began; until test -e /root/go; do sleep 0.2; done; touch /root/first-done'
   await apply(both(command), GROUPS, '')
-  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, 'test -e /root/first-began')
+  for (const node of cluster.up) await untilThere(node, 'test -e /root/first-began')
   const waiting = await cluster.untilService(
     'second',
     ({ pending }) =>
       pending.filter(({ reason }) => reason === 'waiting for the role first').length === 3,
   )
   assert.deepEqual([waiting.health, waiting.failed], ['converging', []])
-  await untilThere(
-    cluster.first,
-    CONVERGED_MS,
-    "cluster-os logs first --diff | grep -q ' started: '",
-  )
+  await untilThere(cluster.first, "cluster-os logs first --diff | grep -q ' started: '")
   await cluster.first.read('ip link delete cos0')
   // A start joins a run that is under way, which may have checked the interface already.
   const repair = 'systemctl start cluster-os-mesh && ip link show cos0'
-  await untilThere(cluster.first, CONVERGED_MS, repair)
+  await untilThere(cluster.first, repair)
   for (const node of cluster.up) await node.read('test ! -e /root/first-done && touch /root/go')
   await cluster.ready('second')
 })
@@ -256,7 +239,7 @@ test('site role: a node that was chosen by count is replaced when it stays down,
   const before = named(await chosen())
   cluster.lose(before)
   await before.read('systemctl stop cluster-os')
-  await untilSlowly(
+  await until(
     'another is chosen',
     async () => ![undefined, names.get(before)].includes(await chosen()),
   )
@@ -264,7 +247,7 @@ test('site role: a node that was chosen by count is replaced when it stays down,
   await before.read('systemctl start cluster-os')
   cluster.up.push(before)
   await cluster.ready('first')
-  await untilSlowly('the node that was down agrees', async () => (await chosen(before)) === next)
+  await until('the node that was down agrees', async () => (await chosen(before)) === next)
   assert.equal(await chosen(), next)
   assert.equal((await statusOn(before))?.members['alive'], 3)
 })
@@ -275,7 +258,7 @@ let renamed: Promise<void> | undefined
 async function renameThird(): Promise<void> {
   const [three] = nodesAt(cluster.started, 3) as [TestNode]
   await three.read('hostname node3 && echo node3 >/etc/hostname && systemctl restart cluster-os')
-  await untilAllList(cluster.up, cluster.up, CONVERGED_MS)
+  await untilAllList(cluster.up, cluster.up)
   await cluster.ready('mesh')
 }
 

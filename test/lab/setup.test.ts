@@ -7,15 +7,12 @@ import { ensurePackage } from '../../lab/agents.ts'
 import { SERVICES_BASE } from '../../lab/image.ts'
 import { SMALL_RELEASE } from '../cli/image/small-release.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, put, untilThere } from './agents.ts'
+import { put } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 import { CTRL_C, type Reply, reply, Workstation } from './workstation.ts'
 
-const test = labSuite('lab/setup', {
-  covers: ['agent/src/cli', 'playbooks', 'tasks/slurm', 'tasks/system', 'tasks/users'],
-  timeoutMs: 2 * LAB_LIMIT_MS,
-  campaign: true,
-})
+const test = labSuite('lab/setup', { timeoutMs: 2 * LAB_LIMIT_MS, campaign: true })
 
 const SIGNED = '--password-file /root/password'
 /** Plain words, which no pattern for keys would find. */
@@ -79,7 +76,7 @@ function assertHas(text: string, ...patterns: readonly RegExp[]): void {
 async function leak(node: TestNode, values: readonly string[]): Promise<void> {
   await node.read(`printf 'leaked %s\\n' ${values.map(quoteWord).join(' ')} everything > /run/leak
     systemd-run -q --unit cluster-os-leak tail -f -n +1 /run/leak`)
-  await untilThere(node, DEADLINE_MS, "journalctl -u cluster-os-leak | grep 'leaked everything'")
+  await untilThere(node, "journalctl -u cluster-os-leak | grep 'leaked everything'")
 }
 
 test.before(async () => {
@@ -236,8 +233,8 @@ test('secrets of every kind are planted in files, logs and a failed task', async
   // A job logs under slurmd's unit.
   await one.read(`su - ada -c "echo ${fileText} > ${fileName}
     srun -w node1 sh -c '(cat ${fileName}; sleep 1) | logger'"`)
-  await untilThere(one, DEADLINE_MS, `journalctl -u slurmd | grep '${fileText}'`)
-  await untilThere(one, DEADLINE_MS, `cluster-os logs bad | grep '${variable}'`)
+  await untilThere(one, `journalctl -u slurmd | grep '${fileText}'`)
+  await untilThere(one, `cluster-os logs bad | grep '${variable}'`)
 })
 
 test('a node that cannot join reports why, without its seed', async () => {
@@ -246,7 +243,7 @@ test('a node that cannot join reports why, without its seed', async () => {
   await put(outsider, readFileSync(await ensurePackage()), '/root/node.deb')
   await outsider.read(`set -e; cd /root; dpkg -i *.deb
     install -m 600 seed.yml /etc/cluster-os/seed.yml`)
-  await untilThere(outsider, DEADLINE_MS, 'journalctl -u cluster-os | grep ipv5')
+  await untilThere(outsider, 'journalctl -u cluster-os | grep ipv5')
   await leak(outsider, [CHOSEN.wifi, seed])
   assert.match((await outsider.sh("su - ops -c 'cluster-os report'")).stderr, /only root can/)
   await outsider.read('cluster-os report')
@@ -266,7 +263,7 @@ test('on a member without the operator key, it reports that node and names the o
 
 test('with one node down, the report has the others and none of the secrets', async () => {
   await two.kill()
-  await untilThere(one, DEADLINE_MS, "cluster-os members | grep '^node2 .*dead'")
+  await untilThere(one, "cluster-os members | grep '^node2 .*dead'")
   await desk.converse(`cluster-os report root@${outsider.ipv4}`, [KEY])
   const text = await readReport(desk, 'cluster-os-report-*.tar.gz')
   assertHas(text, /^summary.txt:node2 \(dead\) is missing/m, /boom <redacted>/, /ipv5/)

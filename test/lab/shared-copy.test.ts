@@ -1,19 +1,15 @@
 // A copy of tasks/shared under another name is a site's bundle, as in docs/extend/services.md.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { LAB_LIMIT_MS, nodesAt, type Ran, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/shared-copy', {
-  covers: ['tasks/lib', 'tasks/shared', 'agent/src/cluster/bundles'],
-  campaign: true,
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/shared-copy', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 let cluster: Cluster
 let operator: Environments
@@ -53,9 +49,9 @@ test('a copy with another name mounts its own folder, and leaves the homes alone
 test('its files survive the death of a server, which catches up on return', async () => {
   await cluster.kill(three)
   await two.read('echo after >> /scratch/public/file')
-  await untilThere(one, CONVERGED_MS, 'test "$(xargs < /scratch/public/file)" = "before after"')
+  await untilThere(one, 'test "$(xargs < /scratch/public/file)" = "before after"')
   await cluster.restart(three)
-  await untilThere(three, CONVERGED_MS, 'grep after /srv/cluster-os-scratch/brick-1/public/file')
+  await untilThere(three, 'grep after /srv/cluster-os-scratch/brick-1/public/file')
   await untilSafe()
 })
 
@@ -74,7 +70,7 @@ test('a second GlusterFS folder is refused, and switching it off harms nothing',
     const off = await operator.operate(`config set roles.${role}.state off --no-wait`)
     assert.equal(off.exitCode, 0, off.stderr)
   }
-  await untilThere(two, CONVERGED_MS, 'test ! -e /var/lib/cluster-os-shared/view.json')
+  await untilThere(two, 'test ! -e /var/lib/cluster-os-shared/view.json')
   await untilSafe()
   assert.equal(await two.read(state), before)
 })

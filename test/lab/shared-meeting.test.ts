@@ -2,16 +2,13 @@
 // nothing is given up until the operator chooses.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { split, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { split } from './agents.ts'
+import { Cluster } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { untilStatus, volumeIdOn } from './shared.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/shared-meeting', {
-  covers: ['tasks/lib', 'tasks/shared'],
-  campaign: true,
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/shared-meeting', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
 let cluster: Cluster
 
@@ -26,7 +23,7 @@ test('two volumes with files are both kept, until one is abandoned', async () =>
   await split([one], [two])
   await cluster.join(one, two)
   for (const node of [one, two]) {
-    await untilThere(node, CONVERGED_MS, `touch /shared/public/${node.name}`)
+    await untilThere(node, `touch /shared/public/${node.name}`)
   }
   for (const node of [one, two]) await node.read('nft delete table inet cut')
   await untilStatus(cluster, /^several volumes have files/)

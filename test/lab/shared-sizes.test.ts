@@ -1,17 +1,13 @@
 // A copy of /shared goes only to a disk that has room for it, and its heal harms nothing.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { addDisk } from './disks.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { asUser, brickOf, untilSafe, untilStatus } from './shared.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/shared-sizes', {
-  covers: ['tasks/lib', 'tasks/shared'],
-  campaign: true,
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/shared-sizes', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 type Four = [TestNode, TestNode, TestNode, TestNode]
 let cluster: Cluster
@@ -42,7 +38,7 @@ test.after(() => cluster.started.remove())
 test('a server is lost and the only spare is too small: writes go on, and status says what is needed', async () => {
   await cluster.kill(three)
   const warning = 'no node has room for a copy of /shared: it needs [56][0-9] MiB'
-  await untilThere(one, CONVERGED_MS, `cluster-os status | grep -q '${warning}'`)
+  await untilThere(one, `cluster-os status | grep -q '${warning}'`)
   await four.read('echo later | dd of=/shared/public/later conv=fsync')
   assert.equal(await one.read('grep -c ^brick- /var/lib/glusterd/vols/shared/info'), '3')
   assert.equal(await four.read('find /srv/cluster-os-shared -type f'), '')
@@ -75,11 +71,11 @@ test('after a restart, users can enter the top folder and one whose copies were 
   )
   await one.read(`touch ${await brickOf(one)}/.glusterfs/indices/xattrop/${gfid}`)
   const isMerged = `grep -q '${gfid}. sources= ' /var/log/glusterfs/glustershd.log`
-  await untilThere(one, CONVERGED_MS, `gluster volume heal shared; ${isMerged}`)
+  await untilThere(one, `gluster volume heal shared; ${isMerged}`)
   const servers = [...cluster.up]
   await Promise.all(servers.map((node) => cluster.kill(node)))
   await cluster.restart(...servers)
-  await untilThere(two, CONVERGED_MS, asUser('nobody', 'grep kept /shared/public/merged/file'))
+  await untilThere(two, asUser('nobody', 'grep kept /shared/public/merged/file'))
 })
 
 test.run()

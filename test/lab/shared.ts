@@ -1,10 +1,8 @@
 // What the tests of the shared folder ask of a lab.
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { untilThere } from './agents.ts'
 import type { Cluster } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
-
-const FOLLOWED_MS = 240_000
+import { untilThere } from './wait.ts'
 
 export const asUser = (user: string, script: string): string =>
   `cd / && runuser -u ${user} -- sh -c ${quoteWord(script)}`
@@ -48,7 +46,7 @@ export async function followOutput(
 ): Promise<void> {
   const output = `${folder}/output`
   const local = await writer.read('mktemp -u')
-  const until = (script: string) => untilThere(reader, FOLLOWED_MS, script)
+  const until = (script: string) => untilThere(reader, script)
   const wait = `until test -e ${local}.$line; do sleep 0.2; done`
   await start(`for line in 1 2 3 4; do echo $line; ${wait}; done`, output)
   try {

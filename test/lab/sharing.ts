@@ -1,12 +1,12 @@
 // Checks the shared key that the role `sharing` writes, and the places where it must not appear.
 import assert from 'node:assert/strict'
-import { DEADLINE_MS, until } from './agents.ts'
 import type { TestNode } from './nodes.ts'
+import { until } from './wait.ts'
 
 /** The one that all have, once it is another than that; waits for it. */
 export async function untilShared(some: readonly TestNode[], before = ''): Promise<string> {
   let keys = new Set<string>()
-  await until('all have the same key', DEADLINE_MS, async () => {
+  await until('all have the same key', async () => {
     const read = 'cat /etc/sharing.key || true'
     keys = new Set(await Promise.all(some.map((one) => one.read(read))))
     const [key = ''] = keys

@@ -1,18 +1,14 @@
 // (Campaign.) Five nodes, of which two are workers that cannot vote, with SLURM's power saving.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
 import { Cards, isRunning } from './cards.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import { asDemo, heldBy, release, submit, untilState } from './jobs.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/sleep', {
-  covers: ['agent/src/cluster/sleep', 'tasks/slurm', 'agent/src/cli/operate'],
-  timeoutMs: 1_200_000,
-  campaign: true,
-})
+const test = labSuite('lab/sleep', { timeoutMs: 1_200_000, campaign: true })
 
 let cluster: Cluster
 let cards: Cards
@@ -22,12 +18,12 @@ let workers: [TestNode, TestNode]
 
 async function untilAsleep(...nodes: readonly TestNode[]): Promise<void> {
   for (const node of nodes) {
-    await untilSlowly(
+    await until(
       `${node.name} powers off`,
       async () => !(await isRunning(node)),
       async () => (await node.sh('cluster-os sleep --check; sinfo -N')).stdout,
     )
-    await untilThere(first, CONVERGED_MS, `sinfo -h -n ${node.name} -o %t | grep -qx 'idle~'`)
+    await untilThere(first, `sinfo -h -n ${node.name} -o %t | grep -qx 'idle~'`)
   }
 }
 
@@ -44,7 +40,7 @@ test.before(async () => {
   operator = await Environments.on(first, cluster)
   await cluster.ready('mesh')
   await operator.operated('user add demo')
-  await untilThere(first, CONVERGED_MS, "gluster volume info | grep -q '^Brick3'")
+  await untilThere(first, "gluster volume info | grep -q '^Brick3'")
   await cluster.joinAsWorkers(...workers)
   await cluster.ready('slurm')
 })
@@ -73,7 +69,7 @@ test('idle workers go to sleep without an alarm; voters and a node with a login 
   await used.read('systemctl stop login')
   await untilAsleep(used)
   await first.read('cluster-os status --wait')
-  await untilThere(first, CONVERGED_MS, 'cluster-os status | grep ^healthy')
+  await untilThere(first, 'cluster-os status | grep ^healthy')
   const status = await first.read('cluster-os status')
   assert.match(status, /: 3 of 5 nodes up, 2 asleep/m)
   assert.match(status, /^node4 +asleep/m)
@@ -106,7 +102,7 @@ test('a node that does not wake is reported, and its job runs on another', async
   await untilState(first, job, 'CONFIGURING')
   await first.read('scontrol update NodeName=node[1-3] State=UNDRAIN')
   await first.read('scontrol update NodeName=node5 State=UNDRAIN')
-  await untilThere(first, CONVERGED_MS, "cluster-os status | grep -q 'node4: did not wake'")
+  await untilThere(first, "cluster-os status | grep -q 'node4: did not wake'")
   await untilState(first, job, 'COMPLETED')
   assert.notEqual(await asDemo(first, `squeue -h -t all -j ${job} -o %N`), deaf.name)
 })
@@ -115,8 +111,8 @@ test('wake brings a node back by hand, and switching sleep off wakes the rest', 
   cards.broken.clear()
   assert.match(await first.read('cluster-os wake node4'), /^node4: waking$.*^node4: up$/ms)
   await set('slurm_sleep_after', 'off')
-  await untilThere(first, CONVERGED_MS, 'test "$(sinfo -h -o "%D %t")" = "5 idle"')
-  await untilThere(first, CONVERGED_MS, "cluster-os status | grep '^healthy: 5 of 5 nodes up'")
+  await untilThere(first, 'test "$(sinfo -h -o "%D %t")" = "5 idle"')
+  await untilThere(first, "cluster-os status | grep '^healthy: 5 of 5 nodes up'")
 })
 
 test('shutdown wakes no node for a job, and switches off one that comes up meanwhile', async () => {
@@ -129,7 +125,7 @@ test('shutdown wakes no node for a job, and switches off one that comes up meanw
   await untilState(first, running, 'RUNNING')
   cards.woken.length = 0
   const going = operator.operate('shutdown')
-  await untilThere(first, CONVERGED_MS, 'sinfo -h -p all -o %a | grep -qx down')
+  await untilThere(first, 'sinfo -h -p all -o %a | grep -qx down')
   const queued = await submit(first, 'true', `--nodelist ${sleeper.name}`)
   await first.read(`cluster-os wake ${late.name}`)
   await untilState(first, queued, 'PENDING')
@@ -137,7 +133,7 @@ test('shutdown wakes no node for a job, and switches off one that comes up meanw
   const { stdout, stderr } = await going
   assert.match(stdout, /the nodes power off/, stdout + stderr)
   for (const node of cluster.started.nodes)
-    await untilSlowly(`${node.name} is off`, async () => !(await isRunning(node)))
+    await until(`${node.name} is off`, async () => !(await isRunning(node)))
   assert.deepEqual(cards.woken, [late.name])
 })
 

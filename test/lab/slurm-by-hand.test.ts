@@ -5,15 +5,11 @@ import { join } from 'node:path'
 import { SERVICES_BASE } from '../../lab/image.ts'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
 import { clusterOs, type HostStats } from './engine.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/slurm-by-hand', {
-  campaign: true,
-  covers: ['playbooks', 'tasks/slurm'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/slurm-by-hand', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
 let started: Started
 let nodes: [TestNode, TestNode, TestNode]
@@ -60,7 +56,7 @@ test('a host that reports an absurd size is named and left out, and the others r
     Object.values(stats).map(({ failures }) => failures),
     [0, 0, 1],
   )
-  await untilThere(nodes[1], DEADLINE_MS, 'test "$(sinfo -h -t idle -o %D)" = 2')
+  await untilThere(nodes[1], 'test "$(sinfo -h -t idle -o %D)" = 2')
   assert.equal(await nodes[1].read('cd /tmp; srun -N2 hostname | sort | xargs'), 'node1 node2')
 })
 
@@ -76,7 +72,7 @@ test('a second run changes nothing', async () => {
 test('a GPU device becomes a resource of its node', async () => {
   await nodes[1].read('mknod /dev/nvidia0 c 1 3')
   assert.equal((await run(started, ['--limit', 'node1,node2'])).exitCode, 0)
-  await untilThere(nodes[0], DEADLINE_MS, 'test "$(sinfo -h -n node2 -o "%t %G")" = "idle gpu:1"')
+  await untilThere(nodes[0], 'test "$(sinfo -h -n node2 -o "%t %G")" = "idle gpu:1"')
   assert.equal(
     await nodes[0].read("cd /tmp; srun --gpus 1 sh -c 'echo $(hostname) $CUDA_VISIBLE_DEVICES'"),
     'node2 0',
@@ -89,14 +85,10 @@ test('a job can ask for a model of GPU, and slurmd waits for a device that comes
     printf 'Model: NVIDIA GeForce RTX 3090\\nDevice Minor: 1\\n' >nvidia/gpus/b/information
     mknod /dev/nvidia1 c 1 5`)
   assert.equal((await run(started, ['--limit', 'node1,node2'])).exitCode, 0)
-  await untilThere(
-    nodes[0],
-    DEADLINE_MS,
-    'sinfo -h -n node2 -o "%t %G" | grep -q "^idle .*rtx_3090:1"',
-  )
+  await untilThere(nodes[0], 'sinfo -h -n node2 -o "%t %G" | grep -q "^idle .*rtx_3090:1"')
   assert.equal((await run(started, ['--limit', 'node1,node2'])).stats['node2']?.changed, 0)
   await nodes[1].read('rm /dev/nvidia1; systemctl restart --no-block slurmd')
-  await untilThere(nodes[1], DEADLINE_MS, 'systemctl show -P SubState slurmd | grep -qx start-pre')
+  await untilThere(nodes[1], 'systemctl show -P SubState slurmd | grep -qx start-pre')
   await nodes[1].read('mknod /dev/nvidia1 c 1 5; systemctl start slurmd')
   const job = "srun --gres gpu:rtx_3090:1 sh -c 'echo $(hostname) $SLURM_STEP_GPUS'"
   assert.equal(await nodes[0].read(`cd /tmp; ${job}`), 'node2 1')

@@ -2,18 +2,15 @@
 // all, full load, and clusters of one and two nodes. Never two controllers at work, and no job run
 // twice.
 import assert from 'node:assert/strict'
-import { $ } from '../../lab/command.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { rolesOn, split, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { rolesOn, split } from './agents.ts'
+import { Cluster } from './cluster.ts'
 import { asDemo, fillQueue, finishQueue, submit, untilState } from './jobs.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/slurm-faults', {
-  covers: ['tasks/slurm', 'agent/src/cluster/election', 'agent/src/cluster/leader'],
-  campaign: true,
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/slurm-faults', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 const LOAD_SECONDS = Number(process.env['SECONDS'] ?? 300)
 
@@ -79,7 +76,7 @@ async function assertBack(
 async function growToThree(): Promise<void> {
   await cluster.join(...nodes.filter((node) => !cluster.up.includes(node)))
   await cluster.ready('slurm', ({ copies }) => copies === 3)
-  await untilSlowly('three voters', async () => (await rolesOn(nodes[2]))?.voters.length === 3)
+  await until('three voters', async () => (await rolesOn(nodes[2]))?.voters.length === 3)
 }
 
 const signal = (name: string) => (node: TestNode) =>
@@ -161,7 +158,7 @@ test('all nodes lose power at once: the queue and the history are there', async 
   await leader.read(`scontrol release ${held}`)
   await untilState(leader, held, 'COMPLETED')
   // It died with its node, and SLURM has queued it again.
-  await untilThere(leader, CONVERGED_MS, `scontrol show job ${running} | grep -q Restarts=1`)
+  await untilThere(leader, `scontrol show job ${running} | grep -q Restarts=1`)
   await leader.read('scancel --user demo')
 })
 

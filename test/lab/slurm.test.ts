@@ -2,8 +2,8 @@
 // controller's machine dies. Real SLURM, munge and Open MPI on four nodes.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
-import { membersOn, put, untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS, untilSlowly } from './cluster.ts'
+import { membersOn, put } from './agents.ts'
+import { Cluster } from './cluster.ts'
 import {
   asDemo,
   assertStartedOnce,
@@ -15,12 +15,9 @@ import {
   untilState,
 } from './jobs.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/slurm', {
-  covers: ['tasks/slurm', 'tasks/users', 'agent/src/cluster/leader'],
-  timeoutMs: LAB_LIMIT_MS,
-  campaign: true,
-})
+const test = labSuite('lab/slurm', { timeoutMs: LAB_LIMIT_MS, campaign: true })
 
 const ALLREDUCE = `from mpi4py import MPI
 world = MPI.COMM_WORLD
@@ -216,13 +213,12 @@ test('a revoked node is removed, and the munge key rotates under a running job',
   const id = await submit(cluster.first, heldBy('rotated'))
   await untilState(cluster.first, id, 'RUNNING')
   await cluster.revoke(dead.id)
-  await untilSlowly('all have one new key', async () => {
+  await until('all have one new key', async () => {
     const now = await keys()
     return now.size === 1 && !now.has(before)
   })
   await untilThere(
     cluster.first,
-    CONVERGED_MS,
     `nodes=$(sinfo -h -N -o %N) && ! echo "$nodes" | grep -qx ${dead.name}`,
   )
   await release(cluster.up, 'rotated')
@@ -248,7 +244,7 @@ test('a node that leaves with --drain finishes its job first, and stays drained'
   await untilState(leader, id, 'RUNNING')
   const left = leaving.read('cluster-os leave --drain')
   const state = `sinfo -h -N -p all -n ${leaving.name} -o '%t %E'`
-  await untilThere(leader, CONVERGED_MS, `${state} | grep -q '^drng cluster-os: left'`)
+  await untilThere(leader, `${state} | grep -q '^drng cluster-os: left'`)
   await release([leaving], 'left')
   assert.match(await left, new RegExp(`waiting for the jobs ${id}\\n.*left the cluster`, 's'))
   await untilState(leader, id, 'COMPLETED')

@@ -4,13 +4,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
-import { DEADLINE_MS, put, untilThere } from './agents.ts'
+import { put } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/snapshots', {
-  covers: ['agent/src/cluster/leader', 'agent/package'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/snapshots', { timeoutMs: LAB_LIMIT_MS })
 
 const STATE = '/var/lib/app'
 const OWN = '/root/1-1-aaaaaaaaaaaa-0.tar.gz'
@@ -23,7 +21,7 @@ const APP = `chdir '${STATE}'; for ($n = 1; ; $n++) {
 let started: Started
 let node: TestNode
 
-const until = (command: string) => untilThere(node, DEADLINE_MS, command)
+const until = (command: string) => untilThere(node, command)
 const stop = () => node.sh('systemctl stop guard')
 
 async function lead(restore = ''): Promise<void> {

@@ -1,8 +1,9 @@
 // What the role `steps` (test/fixtures/bundles) has left on nodes: a line for each of its steps,
 // with the configured word.
 import assert from 'node:assert/strict'
-import { DEADLINE_MS, reportedSince, until, untilThere } from './agents.ts'
+import { reportedSince } from './agents.ts'
 import type { TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
 const STEPS = 10
 /** The last line is that of a handler. */
@@ -15,12 +16,8 @@ export async function hasSteps(one: TestNode, word: string): Promise<boolean> {
   return (await one.sh(stepsEnded(word))).exitCode === 0
 }
 
-export async function untilThrough(
-  word: string,
-  some: readonly TestNode[],
-  limitMs: number,
-): Promise<void> {
-  await Promise.all(some.map((one) => untilThere(one, limitMs, stepsEnded(word))))
+export async function untilThrough(word: string, some: readonly TestNode[]): Promise<void> {
+  await Promise.all(some.map((one) => untilThere(one, stepsEnded(word))))
 }
 
 export async function linesOn(one: TestNode, word: string): Promise<string[]> {
@@ -63,7 +60,7 @@ export async function assertTold(
     return unreported.length === 0
   }
   const state = async (): Promise<string> => `not for ${unreported.join(', ')}`
-  await until(`repeated steps are reported, when ${way}`, DEADLINE_MS, areReported, state)
+  await until(`repeated steps are reported, when ${way}`, areReported, state)
 }
 
 /** Seconds since 1970 when a coordinator first had a node do something after this. */

@@ -8,18 +8,15 @@ import { USB_TARGET, volumeBackupTests } from './acceptance/backups.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { sbatch, untilRecorded } from './acceptance/slurm.ts'
 import { importClass } from './acceptance/students.ts'
-import { put, untilThere } from './agents.ts'
+import { put } from './agents.ts'
 import { addDisk } from './disks.ts'
 import { converge } from './kubernetes.ts'
 import { brickOf, untilSafe } from './shared.ts'
 import { type Cost, costOf } from './term/cost.ts'
 import { FILES_EACH, JOBS_EACH, LIMIT_MS, MEASURES, type Measure } from './term/measures.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/term', {
-  covers: ['tasks/accounting', 'tasks/backup', 'tasks/jupyterhub', 'tasks/shared', 'tasks/users'],
-  timeoutMs: LIMIT_MS,
-  campaign: true,
-})
+const test = labSuite('lab/term', { timeoutMs: LIMIT_MS, campaign: true })
 
 const [SMALL, LARGE] = [100, 1000]
 const USERS = ['demo', ...Array.from({ length: LARGE - 1 }, (_, n) => `student.${n}`)]
@@ -55,7 +52,7 @@ function fillTests(before: number, users: number): void {
   test(`${users} users: all are imported, and get homes`, async () => {
     await importClass(lab, users - 1)
     const count = "$(ls /shared/home | grep -c '^student')"
-    await untilThere(lab.node, LIMIT_MS, `test ${count} = ${users - 1} || ! sleep 5`)
+    await untilThere(lab.node, `test ${count} = ${users - 1} || ! sleep 5`, LIMIT_MS)
   })
 
   test(`${users} users: each gets files`, async () => {

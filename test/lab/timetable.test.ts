@@ -3,18 +3,15 @@ import assert from 'node:assert/strict'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { DEADLINE_MS, untilThere } from './agents.ts'
+import { DEADLINE_MS } from './agents.ts'
 import { startBareHub } from './bare-hub.ts'
 import { inBrowser, logIn } from './browser.ts'
 import { Cards, isRunning } from './cards.ts'
-import { Cluster, untilSlowly } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/timetable', {
-  covers: ['tasks/slurm', 'tasks/jupyterhub'],
-  timeoutMs: 900_000,
-  campaign: true,
-})
+const test = labSuite('lab/timetable', { timeoutMs: 900_000, campaign: true })
 
 const ZONE = 'Australia/Adelaide'
 const NOTEBOOK = '--job-name jupyter --time 240'
@@ -41,10 +38,10 @@ function hours(baseMs: number, from: number, to: number): string {
 const lessonAt = (time: string, course = 'physics') => ({ nodes: 'room', course, hours: time })
 const setTimetable = (...entries: object[]): Promise<string> =>
   lab.operate(`config set roles.slurm.vars.slurm_timetable ${quoteWord(JSON.stringify(entries))}`)
-const until = (command: string): Promise<void> =>
-  untilThere(lab.node, DEADLINE_MS, `${command} || ! sleep 1`)
+const untilTrue = (command: string): Promise<void> =>
+  untilThere(lab.node, `${command} || ! sleep 1`)
 const untilJob = (id: string, pattern: string): Promise<void> =>
-  until(`squeue -h -t all -j ${id} -o '%T %N %v %l %r' | grep -E '${pattern}'`)
+  untilTrue(`squeue -h -t all -j ${id} -o '%T %N %v %l %r' | grep -E '${pattern}'`)
 
 async function submit(user: string, options: string, script = 'sleep infinity') {
   const { exitCode, stdout, stderr } = await lab.tryAs(
@@ -84,7 +81,7 @@ test.after(async () => {
 })
 
 test('closed nodes take no job, and sbatch says until when and for how long', async () => {
-  await until(`${RESERVATIONS} | grep 'timetable-closed.* Nodes=node2 .*State=ACTIVE'`)
+  await untilTrue(`${RESERVATIONS} | grep 'timetable-closed.* Nodes=node2 .*State=ACTIVE'`)
   const plain = await submit('demo', '-p room')
   assert.match(plain.note, /limited to 60 minutes.*waits until \w{3} \d\d:\d\d/s)
   await untilJob(plain.id, '^PENDING .* 1:00:00 .*[Rr]eserv')
@@ -92,20 +89,20 @@ test('closed nodes take no job, and sbatch says until when and for how long', as
   const free = await submit('demo', '', 'true')
   assert.equal(free.note, '')
   await untilJob(free.id, '^COMPLETED node1')
-  await until('scontrol show node node2 | grep RESERVED')
+  await untilTrue('scontrol show node node2 | grep RESERVED')
   assert.match(await lab.node.read('cluster-os selftest'), /^ok +MPI job.* on node1 gave/m)
 })
 
 test('a closed node sleeps, wakes before a lesson with no job, and stays awake', async () => {
   const room = lab.nodes[1]
   await lab.node.read('scancel -u demo')
-  await untilThere(room, DEADLINE_MS, 'cluster-os sleep --check >&2')
+  await untilThere(room, 'cluster-os sleep --check >&2')
   await room.read('systemd-run cluster-os sleep')
-  await untilSlowly('node2 powers off', async () => !(await isRunning(room)))
-  await until('scontrol show node node2 | grep POWERED_DOWN')
+  await until('node2 powers off', async () => !(await isRunning(room)))
+  await untilTrue('scontrol show node node2 | grep POWERED_DOWN')
   assert.deepEqual(cards.woken, [])
   await setTimetable(lessonAt(hours(Date.now(), 19, 60)))
-  await until('sinfo -h -n node2 -o %t | grep -x idle')
+  await untilTrue('sinfo -h -n node2 -o %t | grep -x idle')
   assert.deepEqual(cards.woken, ['node2'])
   assert.match((await room.sh('cluster-os sleep --check')).stdout, /needs it for a lesson/)
 })
@@ -120,7 +117,7 @@ test("with a full queue, the class's notebook starts at the hour, and no job is 
   assert.match(own.note, /waits until .* below \d+ minutes fits now/)
   await untilJob((await submit('other', '-p room -t 5', 'true')).id, '^COMPLETED node2')
   await setTimetable(lessonAt(hours(hourMs, 0, 50)), { nodes: 'room', hours: hours(hourMs, 0, 90) })
-  await until(`${RESERVATIONS} | grep 'physics-${hourMs / 1000}-50 .*State=ACTIVE'`)
+  await untilTrue(`${RESERVATIONS} | grep 'physics-${hourMs / 1000}-50 .*State=ACTIVE'`)
   const stranger = await submit('other', NOTEBOOK)
   const exercise = await submit('demo', '-p room -t 5', 'true')
   assert.equal(exercise.note, '')
@@ -135,7 +132,7 @@ test('a new leader keeps the lesson, and admits a latecomer', async () => {
   await lab.operate('user add late --groups physics')
   await lab.cluster.coordinate('slurm', lab.nodes[1])
   await lab.cluster.ready('slurm', ({ leader }) => leader === 'node2')
-  await until(`${RESERVATIONS} | grep 'Users=demo,late,root .*State=ACTIVE'`)
+  await untilTrue(`${RESERVATIONS} | grep 'Users=demo,late,root .*State=ACTIVE'`)
   await untilJob(notebook, '^RUNNING')
   await lab.node.read(`scancel ${notebook}`)
   notebook = (await submit('late', NOTEBOOK)).id
@@ -147,10 +144,10 @@ test('a student who only presses Start gets JupyterLab in the reservation', asyn
   await lab.operate(
     "config set roles.accounting.vars.accounting_group_limits '{physics: {time: 2h}}'",
   )
-  await until('scontrol show assoc_mgr flags=assoc users=demo | grep MaxWallPJ=120')
+  await untilTrue('scontrol show assoc_mgr flags=assoc users=demo | grep MaxWallPJ=120')
   const url = await startBareHub(lab.nodes[1])
   await lab.nodes[1].read("echo 'demo:my own words' | chpasswd")
-  await until('sinfo -h -n node2 -o %f | grep jupyter')
+  await untilTrue('sinfo -h -n node2 -o %f | grep jupyter')
   await lab.node.read(`scancel ${notebook}`)
   await inBrowser(async (browser) => {
     const page = await logIn(browser, url, 'demo', 'my own words')
@@ -166,7 +163,7 @@ test("a lesson that is taken out ends no job, and leaves the operator's reservat
     'scontrol create ReservationName=repair Start=now+2days Duration=60 Nodes=node2 Users=root',
   )
   await setTimetable()
-  await until(`test "$(${RESERVATIONS} | cut -d ' ' -f 1)" = ReservationName=repair`)
+  await untilTrue(`test "$(${RESERVATIONS} | cut -d ' ' -f 1)" = ReservationName=repair`)
   for (const id of [earlier, notebook]) await untilJob(id, '^RUNNING')
   assert.equal((await submit('demo', '-p room')).note, '')
 })

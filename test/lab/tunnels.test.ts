@@ -4,22 +4,15 @@
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
 import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { awaitPings } from '../../lab/pings.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { assertNoneLost, membersOn, overlayOf, put, until, untilThere } from './agents.ts'
+import { assertNoneLost, membersOn, overlayOf, put } from './agents.ts'
 import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/tunnels', {
-  covers: [
-    'agent/src/cluster/agent',
-    'agent/src/cluster/node',
-    'agent/src/cluster/reconciler',
-    'tasks/wireguard',
-  ],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/tunnels', { timeoutMs: LAB_LIMIT_MS })
 
 const COUNT = 4
 /** Seconds on a good machine; one with much else to do takes minutes. */
@@ -61,7 +54,7 @@ test('nodes that have a seed only reach one another over the mesh', async () => 
 })
 
 test('the first mesh waits for no reload of systemd, and is there at the next boot too', async () => {
-  await until('cos0 is enabled', MESHED_WITHIN_MS, async () => {
+  await until('cos0 is enabled', async () => {
     return (await node(1).sh('systemctl is-enabled cos0')).stdout === 'enabled\n'
   })
   const before = await node(1).read("journalctl -o cat | sed '/^Started cos0/q'")
@@ -89,7 +82,7 @@ test.campaign(
     assert.match(down, /interface cos0 is down|cos0: </)
     await node(3).read('ip -4 address flush dev cos0')
     const isWhole = 'test $(ip -o address show dev cos0 up scope global | wc -l) = 2'
-    await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, MESHED_WITHIN_MS, isWhole)))
+    await Promise.all(nodes(1, 2, 3).map((one) => untilThere(one, isWhole)))
     await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
   },
 )
@@ -97,10 +90,10 @@ test.campaign(
 test.campaign('an interface that is deleted just as a play ends is made again', async () => {
   const watched = '/var/lib/cluster-os/roles/mesh/watch-0'
   const isIdle = 'test $(systemctl is-active cluster-os-mesh) = inactive'
-  await untilThere(node(1), MESHED_WITHIN_MS, `test -e ${watched}/good && ${isIdle}`)
+  await untilThere(node(1), `test -e ${watched}/good && ${isIdle}`)
   // A play's last step records the state that drift is measured against.
   await node(1).read(`ip link del cos0; sleep 2; /usr/lib/cluster-os/watch keep ${watched}`)
-  await untilThere(node(1), MESHED_WITHIN_MS, 'test -e /sys/class/net/cos0')
+  await untilThere(node(1), 'test -e /sys/class/net/cos0')
   await awaitPings(nodes(1, 2, 3), MESHED_WITHIN_MS)
 })
 
@@ -140,7 +133,7 @@ test('nobody keeps a tunnel to who was revoked', async () => {
   await $({
     input: statement.toString('base64'),
   })`docker exec -i ${node(1).container} sh -c ${add}`
-  await until('no tunnel to the revoked is left', MESHED_WITHIN_MS, async () => {
+  await until('no tunnel to the revoked is left', async () => {
     const peers = await Promise.all(nodes(1, 2, 3).map((one) => one.read('wg show cos0 peers')))
     return peers.every((keys) => !keys.includes(revoked.wireguardKey ?? ''))
   })
@@ -159,7 +152,7 @@ test.campaign(
     await Promise.all(rest.map((one, at) => setAdvertised(one, [`192.0.2.${at + 1}:4665`])))
     for (const one of rest) {
       const listed = "grep -c '^Endpoint = 192.0.2' /etc/cluster-os/wireguard/cos0.conf"
-      await untilThere(one, MESHED_WITHIN_MS, `test "$(${listed})" = ${rest.length - 1}`)
+      await untilThere(one, `test "$(${listed})" = ${rest.length - 1}`)
     }
     // What they know from before is forgotten.
     await Promise.all(rest.map((one) => one.read('systemctl restart cos0')))
@@ -169,7 +162,7 @@ test.campaign(
     await Promise.all(
       rest.map((one, at) => {
         const next = addresses[(at + 1) % rest.length]
-        return untilThere(one, MESHED_WITHIN_MS, `bash -c '</dev/tcp/${next}/4665' 2>&-`)
+        return untilThere(one, `bash -c '</dev/tcp/${next}/4665' 2>&-`)
       }),
     )
   },
@@ -180,7 +173,7 @@ test('doctor names members that are alive behind a firewall which lets no tunnel
   await node(1).read(`nft 'table inet cut { ${rule} }' && systemctl restart cos0`)
   // As if the tunnels had had their time. The run after the revocation may still write the file.
   const ask = "touch -d '1 minute ago' /run/cos0.endpoints; cluster-os doctor || true"
-  await until('doctor names them and the port', MESHED_WITHIN_MS, async () =>
+  await until('doctor names them and the port', async () =>
     /no tunnel reaches them: node2, node3\n.*UDP port 51820/.test(await node(1).read(ask)),
   )
   await node(1).read('nft delete table inet cut')

@@ -6,16 +6,12 @@ import { processor } from '../../agent/src/shared/sys/machine.ts'
 import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'
 import type { TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/unlike', {
-  campaign: true,
-  covers: ['agent/src/cluster/placement', 'tasks/environments', 'tasks/slurm', 'tasks/tools'],
-  timeoutMs: 1_200_000,
-})
+const test = labSuite('lab/unlike', { campaign: true, timeoutMs: 1_200_000 })
 
 const MAKE_OLD = `sed 's/ avx[^ ]*//g' /proc/cpuinfo >/run/cpuinfo
 sed -E 's/^(Mem[A-Za-z]+: +)[0-9]+/\\11950000/' /proc/meminfo >/run/meminfo
@@ -33,7 +29,7 @@ let old: TestNode
 const login = (script: string): string => `su - demo -c ${quoteWord(`cd /tmp; ${script}`)} 2>&1`
 const asUser = (script: string, node = first): Promise<string> => node.read(login(script))
 const untilFeature = ({ name }: TestNode, feature: string) =>
-  untilThere(first, CONVERGED_MS, `sinfo -h -n ${name} -o %f | grep -qw ${feature}`)
+  untilThere(first, `sinfo -h -n ${name} -o %f | grep -qw ${feature}`)
 const constraintOf = (words: string): Promise<string> =>
   asUser(`id=$(sbatch --parsable --hold ${words}) && squeue -h -j $id -o %f && scancel $id`)
 
@@ -143,7 +139,7 @@ test('beside another architecture, a job stays on the one that it was submitted 
     printf '[Service]\\nPersonality=x86\\n' >/run/systemd/system/cluster-os.service.d/i686.conf
     systemctl daemon-reload && systemctl restart cluster-os`)
   await untilFeature(old, 'i686')
-  await untilThere(first, CONVERGED_MS, 'grep -qx x86_64 /etc/slurm/cpu-defaults-v1')
+  await untilThere(first, 'grep -qx x86_64 /etc/slurm/cpu-defaults-v1')
   assert.equal(await constraintOf('--wrap true'), 'x86_64')
   assert.match(await asUser(`srun ${WHERE}`), /^node[12]$/)
   assert.equal(await asUser(`srun -w node3 ${WHERE}`), 'node3')

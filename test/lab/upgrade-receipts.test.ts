@@ -4,11 +4,10 @@ import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensurePackage } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { type Cluster, CONVERGED_MS } from './cluster.ts'
+import { type Cluster } from './cluster.ts'
 import { assertNothingPending, costOf } from './costs.ts'
 import { askHub } from './hub-login.ts'
 import { asDemo, assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
@@ -16,12 +15,9 @@ import { converge } from './kubernetes.ts'
 import type { TestNode } from './nodes.ts'
 import { startRelease } from './release-lab.ts'
 import { type OperatorHome, releasedCheckout } from './released.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/upgrade-receipts', {
-  covers: ['agent', 'tasks'],
-  campaign: true,
-  timeoutMs: 2_400_000,
-})
+const test = labSuite('lab/upgrade-receipts', { campaign: true, timeoutMs: 2_400_000 })
 
 let cluster: Cluster
 let home: OperatorHome
@@ -40,7 +36,7 @@ test.before(async () => {
   await converge(cluster.first)
   // The login must work before the upgrade, on whichever node the hub runs.
   const hasUser = `grep -q '"demo"' /var/lib/cluster-os-jupyterhub/settings.json`
-  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, hasUser)
+  for (const node of cluster.up) await untilThere(node, hasUser)
   await askHub(cluster.first)
   await asDemo(cluster.first, 'echo kept > ~/thesis')
   job = await submit(cluster.first, heldBy('upgraded'))
@@ -56,7 +52,7 @@ test('a coordinator of either release repairs a site role on the members of both
   for (const coordinator of [older, newer]) {
     await cluster.coordinate('site', coordinator)
     for (const node of cluster.up) await node.read('rm /etc/site')
-    for (const node of cluster.up) await untilThere(node, CONVERGED_MS, 'test -e /etc/site')
+    for (const node of cluster.up) await untilThere(node, 'test -e /etc/site')
   }
   assert.equal(await askHub(newer, await askHub(newer)), 'demo')
 })

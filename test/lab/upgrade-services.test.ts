@@ -5,14 +5,13 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { RELEASED_BASE } from '../../lab/image.ts'
 import { packedFor } from '../../lab/packed.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { untilThere } from './agents.ts'
-import { Cluster, CONVERGED_MS } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { selftest, untilHealthy, untilPrinted } from './health.ts'
 import { askHub } from './hub-login.ts'
 import { assertStartedOnce, release, submit, untilState } from './jobs.ts'
@@ -20,12 +19,9 @@ import * as kubernetes from './kubernetes.ts'
 import { startNodes, type TestNode } from './nodes.ts'
 import { OperatorHome, packedBy, releasedCheckout } from './released.ts'
 import { on as runnerOn, takeTurns } from './turns.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/upgrade-services', {
-  covers: ['agent', 'tasks'],
-  campaign: true,
-  timeoutMs: 2_400_000,
-})
+const test = labSuite('lab/upgrade-services', { campaign: true, timeoutMs: 2_400_000 })
 
 const RELEASE = '4e8a9fbb'
 const ENVIRONMENTS = {
@@ -146,7 +142,7 @@ test('status names the old JupyterHub, and the new one takes over its database',
   const version = /jupyterhub==(\S+)/.exec(lock)?.[1]
   const asked = `import urllib.request as web; print(web.urlopen("http://10.43.0.80:8081/hub/api", timeout=9).read())`
   const isNew = `python3 -c '${asked}' 2>/dev/null | grep -qF ${version} || ! sleep 2`
-  await untilThere(node, 2 * CONVERGED_MS, isNew)
+  await untilThere(node, isNew)
   await kubernetes.converge(node)
   assert.equal(await askHub(node, token), 'demo')
   assert.equal(await askHub(node, await askHub(node)), 'demo')
@@ -177,7 +173,7 @@ test('the command that status suggests adds the new roles, keeps the queue and s
   for (const id of ids) await untilState(node, id, 'COMPLETED')
   await assertStartedOnce(cluster.up, ids)
   const recorded = `sacct -anPX --jobs ${ids.join()} --format State,Account | uniq`
-  await untilThere(node, CONVERGED_MS, `test "$(${recorded})" = 'COMPLETED|physics'`)
+  await untilThere(node, `test "$(${recorded})" = 'COMPLETED|physics'`)
   assert.equal(await node.read(`squeue -h -t all -j ${unlimited} -o %l`), 'UNLIMITED')
   await untilHealthy(node)
   assert.doesNotMatch(await selftest(node), /^skipped/m)

@@ -4,19 +4,15 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { membersOn, put, untilThere } from './agents.ts'
-import { CONVERGED_MS } from './cluster.ts'
+import { membersOn, put } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { OperatorHome, releasedCheckout } from './released.ts'
+import { untilThere } from './wait.ts'
 
-const test = labSuite('lab/upgrade', {
-  covers: ['agent', 'tasks/wireguard'],
-  campaign: true,
-  timeoutMs: 2 * LAB_LIMIT_MS,
-})
+const test = labSuite('lab/upgrade', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 const FIRST_RELEASE = '309f40c'
 const SIGNED = ['--password-file', 'password']
@@ -56,8 +52,8 @@ test.before(async () => {
   await put(first, readFileSync(join(home, 'site.bundle')), '/root/site.bundle')
   await put(first, readFileSync(join(home, '.cluster-os/cluster/config/1.yml')), '/root/1.yml')
   const apply = 'cluster-os bundle push /root/site.bundle && cluster-os config apply /root/1.yml'
-  await untilThere(first, CONVERGED_MS, apply)
-  for (const node of started.nodes) await untilThere(node, CONVERGED_MS, 'test -e /etc/site')
+  await untilThere(first, apply)
+  for (const node of started.nodes) await untilThere(node, 'test -e /etc/site')
   assert.match(await operator.contact(ROOT, first), /3 of 3 nodes up/)
 })
 
@@ -87,7 +83,7 @@ test('the nodes keep identities, addresses and the site role, and gain no servic
   const roles = services.map(({ role, ready }) => `${role} ${ready}`)
   assert.deepEqual(roles, ['mesh 3', 'site 3'])
   await first.read('rm /etc/site')
-  await untilThere(first, CONVERGED_MS, 'grep -qx kept /etc/site')
+  await untilThere(first, 'grep -qx kept /etc/site')
 })
 
 test('a second upgrade finds nothing to do', async () => {

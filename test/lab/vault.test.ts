@@ -4,12 +4,12 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { ensureAnsible } from '../oracle.ts'
 
-const test = labSuite('lab/vault', { covers: ['agent/src/engine/vault'], timeoutMs: 300_000 })
+const test = labSuite('lab/vault', { timeoutMs: 300_000 })
 
 test.before(async () => {
   await ensureAnsible()

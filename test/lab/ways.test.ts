@@ -8,17 +8,14 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { packagedExecutor } from '../../agent/src/cli/common/installed-program.ts'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
-import { $ } from '../../lab/command.ts'
 import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import { callCli } from '../cli/call.ts'
 import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
 import { rowOf, tryOut } from './trial.ts'
 
-const test = labSuite('lab/ways', {
-  covers: ['agent/src/engine/connection', 'agent/src/engine/executor', 'agent/src/engine/host'],
-  timeoutMs: LAB_LIMIT_MS,
-})
+const test = labSuite('lab/ways', { timeoutMs: LAB_LIMIT_MS })
 
 let lab: Started
 

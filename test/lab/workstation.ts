@@ -6,9 +6,9 @@ import { once } from 'node:events'
 import { mkdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { $ } from '../../lab/command.ts'
 import { DEFAULT_BASE, ensureImage } from '../../lab/image.ts'
 import { LABEL_PROJECT, LABEL_RUN, type Lab, PROJECT, ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import type { Ran } from './nodes.ts'
 
 const SET_UP = `set -e

@@ -8,9 +8,9 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { quoteWord, quoteWords } from '../../agent/src/engine/connection/quote.ts'
-import { $ } from '../../lab/command.ts'
 import type { NodeDescription } from '../../lab/node.ts'
 import { type Lab, ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
 import type { Scene, Step } from './story.ts'
 
 /** Only ends a step that hangs, so that its output is shown. */

@@ -1,7 +1,7 @@
 // The commands and examples that need no cluster, as a user types them: local.txt.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { ensurePrograms } from '../../lab/programs.ts'
+import { ensurePrograms } from '../../tooling/programs.ts'
 import { SMALL_RELEASE, STICK_TOOLS } from '../cli/image/small-release.ts'
 import { suite } from '../harness.ts'
 import { Desk } from './desk.ts'

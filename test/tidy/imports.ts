@@ -25,7 +25,7 @@ const TEST_PACKAGE_PLACES: Record<string, RegExp> = {
   uvu: /^test\/harness\.ts$/,
   testcontainers: /^(?:test\/lab|lab)\//,
   'oxc-parser': /^test\/tidy\//,
-  zx: /^(?:lab|test\/lab|test\/bench|images)\/|^agent\/(?:build|package)\.ts$/,
+  zx: /^(?:lab|test\/lab|test\/bench|images|tooling)\/|^agent\/(?:build|package)\.ts$/,
 }
 
 function layerOf(path: string): number {

@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ensurePackage } from '../../../lab/agents.ts'
-import { $ } from '../../../lab/command.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { untilSlowly } from '../../lab/cluster.ts'
+import { $ } from '../../../tooling/command.ts'
 import { askHub } from '../../lab/hub-login.ts'
 import { converge } from '../../lab/kubernetes.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { type ReleaseLab, startRelease } from '../../lab/release-lab.ts'
 import { releasedCheckout } from '../../lab/released.ts'
+import { until } from '../../lab/wait.ts'
 import { isChosen, type Pair, type Row, runRows, seconds } from '../ratios.ts'
 import { median } from '../report.ts'
 import { usageOf } from '../room/usage.ts'
@@ -92,9 +92,7 @@ async function hubDeath(): Promise<Pair> {
   await cluster.kill(host)
   const probe = 'timeout 1 busybox wget -qO- http://10.43.0.80:8081/hub/health'
   const logIn = () => cluster.first.read(probe).then(() => askHub(cluster.first))
-  const backS = await seconds(() =>
-    untilSlowly('a login', () => logIn().then(Boolean, () => false)),
-  )
+  const backS = await seconds(() => until('a login', () => logIn().then(Boolean, () => false)))
   await cluster.restart(host)
   return [backS, median(failovers)]
 }

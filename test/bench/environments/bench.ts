@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import { buildHere } from '../../../lab/packed.ts'
-import { hasProgram } from '../../../lab/programs.ts'
-import { untilThere } from '../../lab/agents.ts'
-import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
+import { hasProgram } from '../../../tooling/programs.ts'
+import { Cluster } from '../../lab/cluster.ts'
 import { Environments, example } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
+import { untilThere } from '../../lab/wait.ts'
 import { isChosen, type Pair, type Row, runRows, seconds, timed } from '../ratios.ts'
 import { ownRows } from './own.ts'
 
@@ -78,7 +78,7 @@ async function peakMib(megabytes: number): Promise<number> {
   const sha256 = await first.read('cluster-os artifact add /root/data')
   const pinned = `roles: {environments: {artifacts: {data: ${sha256}}}}\n`
   await operator.operated(`config apply ${await operator.write(pinned)}`)
-  await untilThere(second, CONVERGED_MS, `test -e /var/lib/cluster-os/state/artifacts/${sha256}`)
+  await untilThere(second, `test -e /var/lib/cluster-os/state/artifacts/${sha256}`)
   const status = await second.read('cat /proc/$(systemctl show -P MainPID cluster-os)/status')
   await onAll('rm -f /root/data')
   return Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024

@@ -3,11 +3,11 @@
 //
 //   node test/bench/kubernetes/bench.ts ROUNDS ROWS [--write]
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from '../../lab/agents.ts'
 import { Cluster } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
 import { converge, podNodes } from '../../lab/kubernetes.ts'
 import type { TestNode } from '../../lab/nodes.ts'
+import { until } from '../../lab/wait.ts'
 import { isChosen, type Pair, type Row, runRows, timed } from '../ratios.ts'
 import { median } from '../report.ts'
 import { failover } from '../slurm/failover.ts'
@@ -63,7 +63,7 @@ async function death(): Promise<Pair> {
       await sleep(1000)
       return (await podNodes(last, `app=${name}`)).some((node) => node !== first.name)
     }
-    await until(`${name} moves`, MOVED_MS, hasMoved)
+    await until(`${name} moves`, hasMoved, undefined, MOVED_MS)
     return (performance.now() - startMs) / 1000
   }
   return [await moved('ours'), await moved('peer')]

@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { overlayOf, put, until, untilThere } from '../../lab/agents.ts'
-import { CONVERGED_MS } from '../../lab/cluster.ts'
+import { overlayOf, put } from '../../lab/agents.ts'
 import type { Environments } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
+import { until, untilThere } from '../../lab/wait.ts'
 import { type Pair, seconds } from '../ratios.ts'
 
 const KUBECTL = '/opt/cluster-os/envs/role.kubernetes/*/bin/kubectl'
 const AUTHORITIES = 'pki/ca.* pki/sa.* pki/front-proxy-ca.* pki/etcd/ca.*'
 
 async function untilReady(node: TestNode, listing: string): Promise<void> {
-  await until('three servers are Ready', 3 * CONVERGED_MS, async () => {
+  await until('three servers are Ready', async () => {
     await sleep(1000)
     return (await node.sh(listing)).stdout.match(/ Ready /g)?.length === 3
   })
@@ -36,7 +36,7 @@ export async function founding(
 ): Promise<Pair> {
   const script = readFileSync(join(import.meta.dirname, 'by-hand.sh'))
   for (const node of nodes) {
-    await untilThere(node, CONVERGED_MS, `test -x ${KUBECTL}`)
+    await untilThere(node, `test -x ${KUBECTL}`)
     await put(node, script, '/root/by-hand.sh')
   }
   const peer = await seconds(() => byHand(nodes))

@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { $ } from '../../../lab/command.ts'
-import { mirrorFor } from '../../../lab/mirror.ts'
-import { say } from '../../../lab/say.ts'
 import { ROOT } from '../../../lab/site.ts'
+import { $ } from '../../../tooling/command.ts'
+import { mirrorFor } from '../../../tooling/mirror.ts'
+import { say } from '../../../tooling/say.ts'
 
 const FOLDER = join(ROOT, '.cache/bench/serf')
 const PROGRAM = join(FOLDER, 'root/usr/bin/serf')

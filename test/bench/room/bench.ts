@@ -3,12 +3,12 @@
 //   node test/bench/room/bench.ts ROUNDS SIZES [--write]
 import { totalmem } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { $ } from '../../../lab/command.ts'
-import { until } from '../../lab/agents.ts'
+import { $ } from '../../../tooling/command.ts'
 import { Cluster, statusOn } from '../../lab/cluster.ts'
 import { countsOn } from '../../lab/costs.ts'
 import { Environments } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
+import { until } from '../../lab/wait.ts'
 import { seconds, timed } from '../ratios.ts'
 import { median, writeTable } from '../report.ts'
 import { usageOf } from './usage.ts'
@@ -86,7 +86,7 @@ async function cost(
   }
   const totalS = await seconds(async () => {
     await change()
-    await until('all roles', LIMIT_MS, isCalm, () => cluster.first.read('cluster-os status'))
+    await until('all roles', isCalm, () => cluster.first.read('cluster-os status'), LIMIT_MS)
   })
   const used = { oldCpuS: (await cpu(old)) - oldS, newCpuS: (await cpu(joining)) - newS }
   return { readyS: totalS - CALM_MS / 1000, totalS, ...used }

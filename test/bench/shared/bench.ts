@@ -4,11 +4,12 @@
 //   node test/bench/shared/bench.ts ROUNDS ROWS [--write]
 import { resolve } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
-import { put, untilThere } from '../../lab/agents.ts'
-import { Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
+import { put } from '../../lab/agents.ts'
+import { Cluster } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
 import { attachNodes, type TestNode } from '../../lab/nodes.ts'
 import { asUser, untilSafe } from '../../lab/shared.ts'
+import { untilThere } from '../../lab/wait.ts'
 import { type Pair, type Row, runRows, timed } from '../ratios.ts'
 import { dataSetRows } from './data-sets.ts'
 
@@ -108,7 +109,7 @@ try {
     await cluster.ready('mesh')
     await operator.operated('user add demo')
     await untilSafe(cluster, ...nodes)
-    await untilThere(node, CONVERGED_MS, 'test ~demo = /shared/home/demo')
+    await untilThere(node, 'test ~demo = /shared/home/demo')
   }
   await measure()
 } finally {

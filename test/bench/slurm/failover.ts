@@ -1,7 +1,7 @@
 // The death of SLURM's leader, for the suites that time it.
-import { untilThere } from '../../lab/agents.ts'
-import { type Cluster, CONVERGED_MS } from '../../lab/cluster.ts'
+import { type Cluster } from '../../lab/cluster.ts'
 import type { TestNode } from '../../lab/nodes.ts'
+import { untilThere } from '../../lab/wait.ts'
 import { timed } from '../ratios.ts'
 
 /** The leader first. */
@@ -23,6 +23,6 @@ export async function failover(cluster: Cluster, ...slurms: readonly string[]): 
     slurms.map((slurm, at) => timed(survivor, job(slurm, `ran${at}`))),
   )
   await cluster.restart(leader)
-  await untilThere(survivor, CONVERGED_MS, 'test "$(sinfo -h -t idle -o %D)" = 3')
+  await untilThere(survivor, 'test "$(sinfo -h -t idle -o %D)" = 3')
   return times
 }

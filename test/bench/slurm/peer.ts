@@ -1,8 +1,9 @@
 // The benchmark's peer: a second SLURM on the same nodes and the same mesh, configured statically,
 // with the default scheduler settings, and with SLURM's own backup controller on a shared state
 // folder.
-import { DEADLINE_MS, overlayOf, put, untilThere } from '../../lab/agents.ts'
+import { overlayOf, put } from '../../lab/agents.ts'
 import type { TestNode } from '../../lab/nodes.ts'
+import { untilThere } from '../../lab/wait.ts'
 
 /** Before a command, so that it goes to the peer. */
 export const PEER = 'SLURM_CONF=/etc/slurm-peer/slurm.conf'
@@ -64,6 +65,6 @@ export async function startPeer(
     if (at < 2) await node.read(`${run} --unit=peer-slurmctld --uid=slurm slurmctld -D`)
     await node.read(`${run} --unit=peer-slurmd slurmd -D`)
   }
-  await untilThere(first, DEADLINE_MS, `test "$(${PEER} sinfo -h -t idle -o %D)" = ${nodes.length}`)
-  await untilThere(first, DEADLINE_MS, 'test -e /mnt/shared/state/heartbeat')
+  await untilThere(first, `test "$(${PEER} sinfo -h -t idle -o %D)" = ${nodes.length}`)
+  await untilThere(first, 'test -e /mnt/shared/state/heartbeat')
 }

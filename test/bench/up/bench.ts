@@ -2,10 +2,10 @@
 //
 //   node test/bench/up/bench.ts ROUNDS ROWS [--write]
 import assert from 'node:assert/strict'
-import { $ } from '../../../lab/command.ts'
 import { packedFile, packedFor } from '../../../lab/packed.ts'
 import { servicesOf } from '../../../lab/services.ts'
 import { makeLab, ROOT, RUN_UP } from '../../../lab/site.ts'
+import { $ } from '../../../tooling/command.ts'
 import { releasedCheckout } from '../../lab/released.ts'
 import { runRows, seconds } from '../ratios.ts'
 

@@ -2,9 +2,10 @@
 //
 //   node test/bench/users/bench.ts ROUNDS ROWS [--write]
 import assert from 'node:assert/strict'
-import { put, untilThere } from '../../lab/agents.ts'
+import { put } from '../../lab/agents.ts'
 import { Cluster } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
+import { untilThere } from '../../lab/wait.ts'
 import { runRows, seconds } from '../ratios.ts'
 
 const LIMIT_MS = 3_600_000
@@ -25,8 +26,8 @@ async function imported(count: number): Promise<number> {
     for (const node of cluster.up) {
       await untilThere(
         node,
-        LIMIT_MS,
         `{ ${all('getent passwd')} && ${all('ls /shared/home')}; } || ! sleep 1`,
+        LIMIT_MS,
       )
     }
   })

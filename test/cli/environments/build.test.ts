@@ -4,14 +4,14 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpackLicences } from '../../../images/packed-licences.ts'
-import { ensurePrograms } from '../../../lab/programs.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { readRecipe } from '../../../tasks/environments/commands/recipe.ts'
+import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
 import { makeChannel } from '../../lab/channel.ts'
 import { buildWheel, commitAll, type Files, folderWith, git, project } from './projects.ts'
 
-const test = suite('cli/environments/build', { covers: ['tasks/environments'], timeoutMs: 600_000 })
+const test = suite('cli/environments/build', { timeoutMs: 600_000 })
 
 const CACHES = join(ROOT, '.cache')
 const channels = folderWith({})

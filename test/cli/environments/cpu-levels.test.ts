@@ -2,17 +2,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { ensurePrograms } from '../../../lab/programs.ts'
 import { ROOT } from '../../../lab/site.ts'
+import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
 import { ensurePythonTools } from '../../python-tools.ts'
 import { folderWith } from './projects.ts'
 
-const test = suite('cli/environments/cpu-levels', {
-  campaign: true,
-  covers: ['tasks/environments'],
-  timeoutMs: 900_000,
-})
+const test = suite('cli/environments/cpu-levels', { campaign: true, timeoutMs: 900_000 })
 
 const CACHES = join(ROOT, '.cache')
 const SOLVE = `import json, pathlib, sys

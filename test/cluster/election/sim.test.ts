@@ -15,10 +15,7 @@ const TICKS = Number(process.env['TICKS'] ?? 1500)
 
 const RUN = new URL('run.ts', import.meta.url)
 
-const test = suite('cluster/election/sim', {
-  covers: ['agent/src/cluster/election'],
-  timeoutMs: 10_000_000,
-})
+const test = suite('cluster/election/sim', { timeoutMs: 10_000_000 })
 
 test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
   const first = { seed: SEED, ticks: TICKS }

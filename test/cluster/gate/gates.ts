@@ -16,7 +16,7 @@ import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.t
 import { connectTcp } from '../../../agent/src/shared/net/tcp.ts'
 import { connectBytes } from '../../../agent/src/shared/net/unix.ts'
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
-import { ensurePrograms, isRoot } from '../../../lab/programs.ts'
+import { ensurePrograms, isRoot } from '../../../tooling/programs.ts'
 
 export const RELAY = resolve(import.meta.dirname, '../../../agent/package/gate')
 export const LOOPBACK = '127.0.0.1'

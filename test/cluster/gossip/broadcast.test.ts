@@ -13,9 +13,7 @@ import { Bench } from './bench.ts'
 import { revocationOf } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/broadcast', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-})
+const test = suite('cluster/gossip/broadcast')
 
 const NODES = 60
 

@@ -30,9 +30,7 @@ import {
 } from './forge.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/floods', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-})
+const test = suite('cluster/gossip/floods')
 
 const COUNT = 10_000
 

@@ -15,10 +15,7 @@ import { certificateOf, delegationOf, Mouth, receiptOf, recordOf } from './forge
 import { Stage } from './stage.ts'
 
 const count = Number(process.env['COUNT'] ?? 100_000)
-const test = suite('cluster/gossip/fuzz', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-  timeoutMs: 120_000 + count,
-})
+const test = suite('cluster/gossip/fuzz', { timeoutMs: 120_000 + count })
 
 /** Time advances after each batch, so that the timers that it set can run. */
 const BATCH = 500

@@ -9,9 +9,7 @@ import { simSuite } from '../sim/suite.ts'
 import { World } from '../sim/world.ts'
 import { Stage } from './stage.ts'
 
-const test = suite('cluster/gossip/load', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-})
+const test = suite('cluster/gossip/load')
 
 /** A suite that records the calls to one of its functions. */
 function counted(name: 'agree' | 'verify'): { readonly suite: Suite; readonly asked: unknown[][] } {

@@ -33,10 +33,7 @@ import {
 
 /** A campaign tries ten times as many, with a longer time limit. */
 const count = Number(process.env['COUNT'] ?? 100_000)
-const test = suite('cluster/protocol/fuzz', {
-  covers: ['agent/src/cluster/protocol'],
-  timeoutMs: 120_000 + count,
-})
+const test = suite('cluster/protocol/fuzz', { timeoutMs: 120_000 + count })
 /** The number of inputs decoded so far. */
 let tried = 0
 

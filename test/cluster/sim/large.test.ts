@@ -7,10 +7,7 @@ import { judge, runLarge } from './large.ts'
 
 const NODES = Number(process.env['NODES'] ?? 40)
 
-const test = suite('cluster/sim/large', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-  timeoutMs: 10_800_000,
-})
+const test = suite('cluster/sim/large', { timeoutMs: 10_800_000 })
 
 test(`${NODES} members learn of changes and deaths in time, with no false deaths`, () => {
   const found = runLarge({ seed, nodes: NODES, changes: 20, crashes: 3 })

@@ -31,10 +31,7 @@ const CLAIMS = ALL.filter(({ loss }) => PERCENT === undefined || loss * 100 === 
 /** Longer trials are split into parts with their own seeds, which run on all cores. */
 const PART_HOURS = 50
 
-const test = suite('cluster/sim/loss', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-  timeoutMs: 10_800_000,
-})
+const test = suite('cluster/sim/loss', { timeoutMs: 10_800_000 })
 
 async function tryAll({ loss, nodeHours }: Claim): Promise<Losses> {
   const count = Math.ceil((nodeHours * SHARE) / PART_HOURS)

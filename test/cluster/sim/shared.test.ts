@@ -8,10 +8,7 @@ import { runShared } from './shared.ts'
 
 const NODES = Number(process.env['NODES'] ?? 300)
 
-const test = suite('cluster/sim/shared', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-  timeoutMs: 10_800_000,
-})
+const test = suite('cluster/sim/shared', { timeoutMs: 10_800_000 })
 
 test(`${NODES} members that share a table learn of changes and deaths in time`, () => {
   const found = runShared({ seed, nodes: NODES, changes: 10, crashes: 5 })

@@ -17,10 +17,7 @@ const TICKS = Number(process.env['TICKS'] ?? 2000)
 
 const RUN = new URL('run.ts', import.meta.url)
 
-const test = suite('sim', {
-  covers: ['agent/src/cluster/gossip', 'agent/src/cluster/identity', 'agent/src/cluster/protocol'],
-  timeoutMs: 10_800_000,
-})
+const test = suite('sim', { timeoutMs: 10_800_000 })
 
 test(`${COUNT} seeds of ${TICKS} ticks keep every promise`, async () => {
   const first = { seed: SEED, ticks: TICKS }

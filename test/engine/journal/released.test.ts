@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path'
 import { suite } from '../../harness.ts'
 import { call, lines, type Place, placesOf, RUN, start } from './run.ts'
 
-const test = suite('engine/journal/released', { covers: ['agent/src/engine'], campaign: true })
+const test = suite('engine/journal/released', { campaign: true })
 const placeWith = placesOf(test)
 
 const ROOT = resolve(import.meta.dirname, '../../..')

@@ -10,9 +10,7 @@ import { isCampaign, suite } from '../../harness.ts'
 import { allCases, type Case, reportOf } from './oracle/compare.ts'
 import { emptyTally, judge, shares, type Tally } from './oracle/fidelity.ts'
 
-const test = suite('engine/playbook/fidelity', {
-  covers: ['agent/src/engine', 'test/engine/playbook/oracle'],
-})
+const test = suite('engine/playbook/fidelity')
 
 const EVERY = process.env['COUNT'] === 'all' ? 1 : isCampaign ? 4 : 16
 

@@ -7,7 +7,7 @@ import { suite } from '../../harness.ts'
 import { afterTasks, runTasks } from './by-hand.ts'
 import { command, runLocal } from './local.ts'
 
-const test = suite('engine/playbook/inputs', { covers: ['agent/src/engine'], timeoutMs: 120_000 })
+const test = suite('engine/playbook/inputs', { timeoutMs: 120_000 })
 
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1')
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le')

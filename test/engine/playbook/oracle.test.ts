@@ -7,7 +7,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isRoot } from '../../../lab/programs.ts'
+import { isRoot } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
 import {
   allCases,

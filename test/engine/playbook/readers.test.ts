@@ -13,7 +13,7 @@ import { parseYaml } from '../../../agent/src/shared/yaml/parse.ts'
 import { toValue } from '../../../agent/src/shared/yaml/value.ts'
 import { suite } from '../../harness.ts'
 
-const test = suite('engine/playbook/readers', { covers: ['agent/src/engine'], timeoutMs: 300_000 })
+const test = suite('engine/playbook/readers', { timeoutMs: 300_000 })
 
 type Below = (bound: number) => number
 

@@ -1,10 +1,9 @@
 // (Campaign.) Accounting when its leader moves or dies, and when it is switched off.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
 import { untilState } from '../jobs.ts'
 import type { TestNode } from '../nodes.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded } from './slurm.ts'
 
@@ -15,7 +14,7 @@ export const SNAPSHOT =
 /** Waits until the standbys have a dump in which a job has this name. */
 async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {
   const has = `sleep 1; tar -xzOf ${SNAPSHOT} ${DUMP} | zgrep -q ${name}`
-  for (const node of standbys) await untilThere(node, CONVERGED_MS, has)
+  for (const node of standbys) await untilThere(node, has)
 }
 
 function failoverTests(test: Suite, lab: ServicesLab): void {
@@ -87,7 +86,7 @@ export function accountingFaultTests(test: Suite, lab: ServicesLab): void {
       const held = await sbatch(lab, 'demo', 'true', '--hold')
       await lab.operator.operated('config set roles.accounting.state off')
       const isOff = async () => /storage is disabled/.test((await lab.node.sh('sacct')).stderr)
-      await untilSlowly('sacct is disabled', isOff)
+      await until('sacct is disabled', isOff)
       await lab.as('demo', `scontrol release ${held}`)
       await untilState(lab.node, held, 'COMPLETED')
       await lab.operator.operated('config enable accounting')

@@ -1,9 +1,8 @@
 // Job history, fair share and limits, as users and the operator meet them.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { untilState } from '../jobs.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded, withVariables } from './slurm.ts'
 
@@ -52,11 +51,7 @@ export function historyTests(test: Suite, lab: ServicesLab): void {
     await untilState(lab.node, blocker, 'RUNNING')
     const first = await sbatch(lab, 'demo', 'date +%s%N', whole)
     const second = await sbatch(lab, 'other', 'date +%s%N', whole)
-    await untilThere(
-      lab.node,
-      CONVERGED_MS,
-      `sleep 1; test ${priority(second)} -gt ${priority(first)}`,
-    )
+    await untilThere(lab.node, `sleep 1; test ${priority(second)} -gt ${priority(first)}`)
     await lab.as('demo', `scancel ${blocker}`)
     await untilRecorded(lab, first, 'COMPLETED')
     await untilRecorded(lab, second, 'COMPLETED')
@@ -78,7 +73,7 @@ export function dumpTests(test: Suite, lab: ServicesLab): void {
     const { stdout } = await leader.sh(`${dump}; mv ${run}/db.sock ${run}/away; ${dump}
       ${role}/ready; mv ${run}/away ${run}/db.sock`)
     assert.match(stdout, /^the job history is not being copied: mariadb: ERROR 2002/)
-    await untilThere(leader, CONVERGED_MS, `sleep 1; ${role}/ready`)
+    await untilThere(leader, `sleep 1; ${role}/ready`)
   })
 }
 
@@ -127,7 +122,7 @@ export function limitTests(test: Suite, lab: ServicesLab): void {
             'RUNNING',
           )
           const id = await sbatch(lab, user, 'true')
-          await untilThere(lab.node, CONVERGED_MS, `test ${reasonOf(id)} = ${reason}`)
+          await untilThere(lab.node, `test ${reasonOf(id)} = ${reason}`)
           ids.push(id)
         }
         assert.match(await lab.node.read('cluster-os status'), /unknown users or groups: typo$/m)

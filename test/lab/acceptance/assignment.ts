@@ -3,11 +3,11 @@ import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { copyPacked, packedFor } from '../../../lab/packed.ts'
 import type { Suite } from '../../harness.ts'
-import { put, untilThere } from '../agents.ts'
+import { put } from '../agents.ts'
 import { inBrowser, screenshot } from '../browser.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { marks, RIGHT, WRITE_SOURCE } from '../course/grading.ts'
 import { TEACHERS } from '../course/people.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { follow, linkOf, linksOf, PASSWORD, save } from './students.ts'
 
@@ -30,7 +30,7 @@ async function nbgrader(lab: ServicesLab, page: Page, ...commands: string[]): Pr
   const line = commands.map((each) => `nbgrader ${each}`).join(' && ')
   await page.locator('.xterm-screen').click()
   await page.keyboard.type(`(${line}) >~/log 2>&1; echo $? >~/code\n`)
-  await untilThere(lab.node, CONVERGED_MS, 'test -s ~ada/code || ! sleep 1')
+  await untilThere(lab.node, 'test -s ~ada/code || ! sleep 1')
   const log = await lab.node.read('cat ~ada/log')
   assert.equal(await lab.node.read('cat ~ada/code; rm ~ada/code'), '0', log)
   return log
@@ -75,7 +75,7 @@ async function endLesson(lab: ServicesLab, page: Page): Promise<void> {
     await button(page, `Stop: ${name}`).click()
     await row(name, /running|stopping/).waitFor({ state: 'detached' })
   }
-  for (const node of lab.nodes) await untilThere(node, CONVERGED_MS, '! pgrep -u lise,otto,max')
+  for (const node of lab.nodes) await untilThere(node, '! pgrep -u lise,otto,max')
   await button(page, 'New link: sam').click()
   assert.match(await page.innerText('#link'), /^https:\/\/[\d.]+:30443\/hub\/invite#\w{32}$/)
 }

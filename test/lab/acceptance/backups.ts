@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { $ } from '../../../lab/command.ts'
 import { buildHere } from '../../../lab/packed.ts'
+import { $ } from '../../../tooling/command.ts'
 import type { Suite } from '../../harness.ts'
-import { DEADLINE_MS, untilThere } from '../agents.ts'
 import { addDisk, fill } from '../disks.ts'
 import type { Ran } from '../nodes.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 export const USB_TARGET = 'node2:/srv/usb/backup'
@@ -52,7 +52,7 @@ export function backupTests(test: Suite, lab: ServicesLab): void {
   test("backup: the check restores a sample, and loads the databases' dumps", async () => {
     const output = await lab.node.read('cluster-os backup check 2>&1')
     assert.match(output, /^verifying accounting$.*^restored [1-9]\d* files/ms)
-    await untilThere(lab.node, DEADLINE_MS, "cluster-os status | grep '^copies.*restore-test'")
+    await untilThere(lab.node, "cluster-os status | grep '^copies.*restore-test'")
   })
 
   test("backup: demo neither sees nor writes another's files", async () => {
@@ -122,7 +122,7 @@ export function backupFaultTests(test: Suite, lab: ServicesLab): void {
 
   test('backup: a disk that is unplugged or full is named, and harms no earlier backup', async () => {
     const holder = lab.nodes[1]
-    await untilThere(holder, DEADLINE_MS, 'umount /srv/usb')
+    await untilThere(holder, 'umount /srv/usb')
     assertFails(await now(), /not mounted/)
     assertFails(await lab.operator.operate(`backup setup ${USB_TARGET}`), /not mounted/)
     await lab.untilRisk(/not mounted/)
@@ -157,7 +157,7 @@ export function backupServerTests(test: Suite, lab: ServicesLab): void {
       'systemd-run -qG -u sftp /usr/sbin/sshd -D -p 2222 -o PidFile=none -o AuthorizedKeysFile=/keys'
     const key = await lab.node.read("rm -f /key; ssh-keygen -qN '' -f /key; cat /key.pub")
     await server.sh(`echo '${key}' >/keys; ${sshd}`)
-    await untilThere(lab.node, DEADLINE_MS, `ssh-keyscan -p 2222 ${server.ipv4} >/hosts`)
+    await untilThere(lab.node, `ssh-keyscan -p 2222 ${server.ipv4} >/hosts`)
     const target = `sftp://ops@${server.ipv4}:2222/home/ops/backup`
     await lab.operate(`backup setup ${target} --ssh-key /key --known-hosts /hosts`)
     await server.read('systemctl stop sftp')
@@ -179,7 +179,7 @@ export function backupServerTests(test: Suite, lab: ServicesLab): void {
     await $`docker cp ${join(folder, 'minio/bin/minio')} ${server.container}:/root/minio`
     const settings = 'MINIO_UPDATE=off MINIO_BROWSER=off MINIO_CI_CD=1 HOME=/root'
     await server.sh(`systemd-run -qG -u s3 env ${settings} /root/minio server /root/s3`)
-    await untilThere(server, DEADLINE_MS, 'curl -sf http://127.0.0.1:9000/minio/health/cluster')
+    await untilThere(server, 'curl -sf http://127.0.0.1:9000/minio/health/cluster')
     const setup = async (secret: string): Promise<Ran> => {
       await lab.node.read(
         `printf 'AWS_ACCESS_KEY_ID=minioadmin\nAWS_SECRET_ACCESS_KEY=${secret}\n' >/s3`,

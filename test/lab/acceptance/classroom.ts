@@ -1,10 +1,10 @@
 // A class is imported, and its students use their invitations in a browser.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
 import { inBrowser, logIn, runCell, screenshot, startNotebook } from '../browser.ts'
 import { CONVERGED_MS } from '../cluster.ts'
 import { untilPassword } from '../logins.ts'
+import { untilThere } from '../wait.ts'
 import { firstMinutesTests } from './first-minutes.ts'
 import type { ServicesLab } from './lab.ts'
 import { lessonTests } from './lesson.ts'
@@ -65,7 +65,7 @@ function keyTests(test: Suite, lab: ServicesLab): void {
     const third = lab.nodes[2]
     await third.read('mv ~student.0 /shared/home/late')
     const login = lab.node.read('ssh -i /root/own -o BatchMode=yes student.0@node3 pwd')
-    await untilThere(third, CONVERGED_MS, 'pgrep cluster-os-awai')
+    await untilThere(third, 'pgrep cluster-os-awai')
     await third.read('mv /shared/home/late ~student.0')
     assert.equal(await login, '/shared/home/student.0')
   })
@@ -84,7 +84,7 @@ function keyTests(test: Suite, lab: ServicesLab): void {
       }
       await page.getByText('You have no SSH key').waitFor()
       const ssh = 'ssh -i /root/own -o BatchMode=yes student.0@node3 true 2>&1'
-      await untilThere(lab.node, CONVERGED_MS, `case $(${ssh}) in *denied*) ;; *) false ;; esac`)
+      await untilThere(lab.node, `case $(${ssh}) in *denied*) ;; *) false ;; esac`)
       await untilPassword(lab.nodes, 'student.0', 'another one')
     }))
 }

@@ -1,8 +1,8 @@
 // What scripts and lessons from other clusters expect: nodes' names, ssh, and the usual commands.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { overlayOf, untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { overlayOf } from '../agents.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 export function copiedScriptTests(test: Suite, lab: ServicesLab): void {
@@ -46,7 +46,7 @@ export function copiedScriptTests(test: Suite, lab: ServicesLab): void {
   test("scripts: a job's Python output appears while it runs", async () => {
     const program = `python -c 'import time; print(42); time.sleep(900)'`
     const job = await lab.as('demo', `sbatch --parsable -o live.out --wrap "${program}"`)
-    await untilThere(lab.node, CONVERGED_MS, 'grep -qx 42 ~demo/live.out')
+    await untilThere(lab.node, 'grep -qx 42 ~demo/live.out')
     assert.equal(
       await lab.as('demo', `squeue -h -j ${job} -o %T; scancel ${job}; rm live.out`),
       'RUNNING',

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
 import { choosePlace, inBrowser, newPage, screenshot, stopNotebook } from '../browser.ts'
 import { CONVERGED_MS } from '../cluster.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { importClass, PASSWORD } from './students.ts'
 
@@ -69,8 +69,8 @@ async function restartHub(lab: ServicesLab, pages: Page[]): Promise<void> {
   const kubectl = 'kubectl -n jupyter'
   await lab.node.read(`${kubectl} delete pod -l app=hub; ${kubectl} rollout status deployment/hub`)
   const waiting = `squeue -ht PENDING && ${kubectl} get pods -o name --field-selector spec.nodeName=`
-  await untilThere(lab.node, CONVERGED_MS, `left=$(${waiting}) && test -z "$left" || ! sleep 1`)
-  await untilThere(lab.node, CONVERGED_MS, `curl -fskm 5 ${lab.hubUrl}/hub/health || ! sleep 1`)
+  await untilThere(lab.node, `left=$(${waiting}) && test -z "$left" || ! sleep 1`)
+  await untilThere(lab.node, `curl -fskm 5 ${lab.hubUrl}/hub/health || ! sleep 1`)
   for (const page of late) {
     await page.goto('/hub/spawn')
     await page.locator('#spawn_form').waitFor()

@@ -1,9 +1,9 @@
 // cluster-os data, as the operator and as a user.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { overlayOf, untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { overlayOf } from '../agents.ts'
 import { runCell } from '../kubernetes.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const DATA = '/opt/cluster-os/data'
@@ -21,7 +21,7 @@ async function add(lab: ServicesLab, text: string, flags = ''): Promise<string> 
 
 async function untilGone(lab: ServicesLab): Promise<void> {
   const isGone = `! grep -q DATA-words /proc/mounts && ! ls ${DATA} | grep -q words`
-  for (const node of lab.nodes) await untilThere(node, CONVERGED_MS, isGone)
+  for (const node of lab.nodes) await untilThere(node, isGone)
 }
 
 export function dataSetTests(test: Suite, lab: ServicesLab): void {

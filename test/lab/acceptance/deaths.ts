@@ -2,13 +2,12 @@
 // and no operator is needed.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { selftest, untilHealthy } from '../health.ts'
 import { assertStartedOnce, heldBy, release, submit, untilState } from '../jobs.ts'
 import { podNodes } from '../kubernetes.ts'
 import type { TestNode } from '../nodes.ts'
 import { on, takeTurns } from '../turns.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 /** docs/operate/slurm.md: a job that has run for this long is never disturbed. */
@@ -26,7 +25,7 @@ export async function startBy(scheduler: Scheduler, node: TestNode, script: stri
     const id = await submit(node, script, `--nodelist ${node.name} ${begin} ${options}`)
     if (begin !== '')
       await node.read(`sleep 2; scontrol update NodeName=${node.name} Comment=${id}`)
-    await untilThere(node, CONVERGED_MS, `grep -qsx ${id} /tmp/starts`)
+    await untilThere(node, `grep -qsx ${id} /tmp/starts`)
     if ((await node.read(`scontrol show job ${id}`)).includes(`Scheduler=${scheduler}`)) return id
     await node.read(`scancel ${id}`)
     await untilState(node, id, 'CANCELLED')
@@ -72,14 +71,14 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
     await untilState(first, isBackfillLong ? byBackfill : byMain, 'RUNNING')
     await first.read(`scontrol release ${queued}`)
     await untilState(first, queued, 'COMPLETED')
-    await untilThere(first, CONVERGED_MS, `curl -fskm 5 https://${first.ipv4}:30443/hub/health`)
+    await untilThere(first, `curl -fskm 5 https://${first.ipv4}:30443/hub/health`)
   } finally {
     await bringBack(lab, victim)
     await release(survivors, name)
   }
   await untilState(first, isBackfillLong ? byBackfill : byMain, 'COMPLETED')
   // Its copy is being healed now.
-  await untilThere(victim, CONVERGED_MS, 'test -d /shared/home/demo')
+  await untilThere(victim, 'test -d /shared/home/demo')
   await takeTurns(lab.nodes.map(on))
   await assertStartedOnce(survivors, [byMain, byBackfill, queued])
   await untilHealthy(victim)

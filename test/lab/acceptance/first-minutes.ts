@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
 import { inBrowser, logIn, runCell, startNotebook, stopNotebook } from '../browser.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const USER = 'student.0'
@@ -29,7 +28,7 @@ async function useLauncher(lab: ServicesLab, page: Page): Promise<void> {
   await page.keyboard.type(
     'echo $(python -c "import numpy; print(numpy.e)"; pip -V) >~/first.log\n',
   )
-  await untilThere(lab.node, CONVERGED_MS, `test -s ~${USER}/first.log`)
+  await untilThere(lab.node, `test -s ~${USER}/first.log`)
   assert.match(await lab.as(USER, 'cat first.log'), /^2\.718.*envs\/demo/)
 }
 

@@ -1,11 +1,10 @@
 // Users who fill /shared or the queue, and a node without /shared. The nodes need a data disk.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { DATA_DISK } from '../disks.ts'
 import { untilState } from '../jobs.ts'
 import { untilSafe, untilStatus } from '../shared.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { untilReason } from './power.ts'
 
@@ -29,14 +28,10 @@ export function fullDiskTests(test: Suite, lab: ServicesLab): void {
     const job = 'cd /root; sbatch --parsable --wait -N3 --wrap "srun true"'
     assert.match(await lab.operate(`exec node3 -i cluster --operator -m shell -a '${job}'`), /rc=0/)
     await untilStatus(lab.cluster, /homes above 5MB \(1\): demo/)
-    await untilThere(
-      small,
-      CONVERGED_MS,
-      "su - demo -c 'bash -lic :' 2>&1 | grep -q 'limit of 5MB'",
-    )
+    await untilThere(small, "su - demo -c 'bash -lic :' 2>&1 | grep -q 'limit of 5MB'")
     assert.ok(Number(await small.read(`echo ${freeMib}`)) > 100)
     await lab.as('demo', 'rm large')
-    await untilThere(lab.node, CONVERGED_MS, "su - demo -c 'echo 1 >small && rm small'")
+    await untilThere(lab.node, "su - demo -c 'echo 1 >small && rm small'")
     await lab.node.read('cluster-os selftest --wait >&2')
     await small.read(`rm ${DATA_DISK}/filler`)
     await lab.untilRisk()

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { inBrowser, logIn } from '../browser.ts'
-import { untilSlowly } from '../cluster.ts'
 import { untilHealthy, untilPrinted } from '../health.ts'
 import { untilState } from '../jobs.ts'
 import type { TestNode } from '../nodes.ts'
+import { until } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { sbatch } from './slurm.ts'
 
@@ -25,7 +25,7 @@ function drainTests(test: Suite, lab: ServicesLab): void {
     await first.read(`kubectl cordon ${second.name}`)
     await drain(third, 'Kill task failed')
     await untilPrinted(first, 'status', /^degraded: .*\n\nproblem .*node3: takes no jobs: Kill/s)
-    await untilSlowly('node3 is back', async () => (await reasonOf(third)) === 'none')
+    await until('node3 is back', async () => (await reasonOf(third)) === 'none')
     const byHand = /node2: takes no jobs: taken out by hand: a new fan\W+(?:fix: )?scontrol update/
     for (const command of ['status', 'doctor', 'monitoring alerts']) {
       await untilPrinted(third, command, byHand)
@@ -48,7 +48,7 @@ function drainTests(test: Suite, lab: ServicesLab): void {
     await drain(second, 'a new fan')
     await untilPrinted(first, 'status', /a new fan/)
     await drain(second, 'Kill task failed')
-    await untilSlowly('the first reason', async () => (await reasonOf(second)) === 'a new fan')
+    await until('the first reason', async () => (await reasonOf(second)) === 'a new fan')
     await resume(second)
     await untilHealthy(first)
   })
@@ -76,11 +76,7 @@ function drainTests(test: Suite, lab: ServicesLab): void {
       await third.read(`systemctl stop slurmd; scontrol delete NodeName=${third.name}
       sed -i 's/=${before}/=999999/' /etc/slurm/node.env; systemctl start slurmd`)
       const isBack = async () => `${await memory()} ${await reasonOf(third)}`
-      await untilSlowly(
-        'registered',
-        async () => (await isBack()) === `${before} new memory`,
-        isBack,
-      )
+      await until('registered', async () => (await isBack()) === `${before} new memory`, isBack)
       await resume(third)
       await untilHealthy(first)
     },
@@ -93,7 +89,7 @@ export function healthTests(test: Suite, lab: ServicesLab): void {
   test.campaign('health: a node that SLURM has lost registers again', async () => {
     const [first, second] = lab.nodes
     await first.read(`scontrol delete NodeName=${second.name}`)
-    await untilSlowly('it is listed', async () => (await reasonOf(second)) === 'none')
+    await until('it is listed', async () => (await reasonOf(second)) === 'none')
     await untilHealthy(first)
   })
 

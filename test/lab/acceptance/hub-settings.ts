@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
-import { put, untilThere } from '../agents.ts'
+import { put } from '../agents.ts'
 import { inBrowser, logIn, newPage, runCell, startNotebook, stopNotebook } from '../browser.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { type Provider, startProvider } from '../provider.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const HUB = 'https://hub.lab.test:30443'
@@ -38,7 +38,7 @@ async function configure(lab: ServicesLab, { issuer, ca, secret }: Provider): Pr
   const role = quoteWord(JSON.stringify({ vars, secrets: { oidc_secret: sealed } }))
   await lab.operator.operated(`config set roles.jupyterhub ${role}`)
   const page = `curl -sk ${lab.hubUrl}/hub/login | grep -q Campus || ! sleep 1`
-  await untilThere(lab.node, CONVERGED_MS, page)
+  await untilThere(lab.node, page)
 }
 
 const onSite = (lab: ServicesLab, work: (browser: Browser) => Promise<void>) =>
@@ -59,11 +59,7 @@ async function signInByProxy(lab: ServicesLab): Promise<void> {
     await operator.operated(`config set roles.system ${quoteWord(JSON.stringify({ vars }))}`)
     await configure(lab, { ...provider, ca: '' })
     const redirect = `curl -ski --connect-to ::${node.ipv4}: ${HUB}/hub/oauth_login`
-    await untilThere(
-      node,
-      CONVERGED_MS,
-      `${redirect} | grep -i '^location: ${provider.issuer}' || ! sleep 2`,
-    )
+    await untilThere(node, `${redirect} | grep -i '^location: ${provider.issuer}' || ! sleep 2`)
     await onSite(lab, async (browser) => {
       assert.equal(await (await signIn(browser, 'other')).innerText('#login_widget span'), 'other')
     })
@@ -149,7 +145,7 @@ function notebookSettingTests(test: Suite, lab: ServicesLab): void {
         /^ok +notebook in a job/m,
       )
       const pods = 'kubectl -n jupyter get pods -l app!=hub -o name'
-      await untilThere(lab.node, 2 * CONVERGED_MS, `test -z "$(${pods})" || ! sleep 3`)
+      await untilThere(lab.node, `test -z "$(${pods})" || ! sleep 3`, 600_000)
       await lab.as('demo', 'rm woke')
     }),
   )

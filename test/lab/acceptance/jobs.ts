@@ -1,9 +1,9 @@
 // What every job gets: its $TMPDIR, its output, bash under --wrap, mail, and SSH into it.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { put, untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { put } from '../agents.ts'
 import { untilState } from '../jobs.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { sbatch, withVariables } from './slurm.ts'
 
@@ -29,7 +29,7 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     const lines = (await outputOf(`srun sh -c '${each}'`, '--nodes 3')).split('\n')
     const [, folder] = /^demo 700 (\/var\/lib\/slurm\/job-tmp\/\d+)$/.exec(lines[0] ?? '') ?? []
     assert.deepEqual(lines, Array(3).fill(`demo 700 ${folder}`))
-    for (const node of lab.nodes) await untilThere(node, CONVERGED_MS, `test ! -e ${folder}`)
+    for (const node of lab.nodes) await untilThere(node, `test ! -e ${folder}`)
     assert.equal(await lab.as('demo', 'TMPDIR=/var/tmp srun printenv TMPDIR'), '/var/tmp')
   })
 
@@ -38,7 +38,7 @@ export function jobTests(test: Suite, lab: ServicesLab): void {
     const command =
       'echo start ${SLURM_RESTART_COUNT:-0}; test -n "$SLURM_RESTART_COUNT" || sleep 600'
     const id = await sbatch(lab, 'demo', command, '--output job.out')
-    await untilThere(lab.node, CONVERGED_MS, "grep -q 'start 0' ~demo/job.out")
+    await untilThere(lab.node, "grep -q 'start 0' ~demo/job.out")
     await lab.as('demo', `scontrol requeue ${id}`)
     await untilState(lab.node, id, 'PENDING')
     // slurmd refuses a launch in the second of the requeue, and SLURM then holds the job.
@@ -83,7 +83,7 @@ function userLimitTests(test: Suite, lab: ServicesLab): void {
     assert.match(flood.stdout, /^(Submitted batch job \d+\n){4,6}$/)
     assert.match(flood.stderr, /a user may have 5000 jobs in the queue \(slurm_user_jobs\)/)
     assert.equal(next.exitCode, 0, next.stderr)
-    await untilThere(lab.node, CONVERGED_MS, "runuser -l other -c 'sbatch --test-only --wrap true'")
+    await untilThere(lab.node, "runuser -l other -c 'sbatch --test-only --wrap true'")
   })
 
   test("a user's logins have limits on memory and processes, and those of root and ops have none", async () => {
@@ -110,7 +110,7 @@ export function jobOptionTests(test: Suite, lab: ServicesLab): void {
     await withVariables(lab, 'slurm', variables, async () => {
       const submit = "sbatch --mail-type END --job-name $'thesis\\nBcc: x@example.org' --wrap true"
       assert.equal((await lab.tryAs('demo', submit)).stderr, '')
-      await untilThere(relay, CONVERGED_MS, 'ls /root/mail/new | grep -q .')
+      await untilThere(relay, 'ls /root/mail/new | grep -q .')
     })
     await relay.read('systemctl stop relay')
     const mail = await relay.read('cat /root/mail/new/*')
@@ -136,7 +136,7 @@ export function jobOptionTests(test: Suite, lab: ServicesLab): void {
       assert.match((await ssh(compute)).stderr, /pam_slurm_adopt: you have no active jobs/)
       assert.equal((await ssh(open)).stdout, `${open.name}\n`)
       const id = await sbatch(lab, 'demo', 'sleep 600', `--nodelist ${compute.name}`)
-      await untilThere(compute, CONVERGED_MS, 'pgrep -u demo -x sleep')
+      await untilThere(compute, 'pgrep -u demo -x sleep')
       assert.equal((await ssh(compute)).stdout, `${compute.name}\n`)
       await login.read(`scancel ${id}`)
     })

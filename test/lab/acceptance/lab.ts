@@ -3,16 +3,17 @@
 import assert from 'node:assert/strict'
 import { join, resolve } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { $ } from '../../../lab/command.ts'
 import { resolveInPods, trustLikeThisMachine } from '../../../lab/environment.ts'
 import { copyPacked, packedFile, packedFor } from '../../../lab/packed.ts'
 import { servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { put, untilThere } from '../agents.ts'
-import { Cluster, CONVERGED_MS, statusOn, untilSlowly } from '../cluster.ts'
+import { $ } from '../../../tooling/command.ts'
+import { put } from '../agents.ts'
+import { Cluster, statusOn } from '../cluster.ts'
 import { Environments } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
 import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
+import { until, untilThere } from '../wait.ts'
 
 const NODES = 3
 const PASSWORD_FILE = '/root/demo-password'
@@ -99,7 +100,7 @@ export class ServicesLab {
   /** Waits until the agent names such a risk, or without one until it names none. */
   async untilRisk(pattern?: RegExp): Promise<void> {
     const read = async () => JSON.stringify((await statusOn(this.cluster.first))?.risks)
-    await untilSlowly(
+    await until(
       `${pattern ?? 'no risk'}`,
       async () => (pattern ?? /^\[\]$/).test(await read()),
       read,
@@ -109,7 +110,7 @@ export class ServicesLab {
   /** Waits until no job and no notebook's pod is left. */
   untilNothingRuns(): Promise<void> {
     const left = 'squeue -h && kubectl -n jupyter get pods -o name -l app!=hub'
-    return untilThere(this.node, CONVERGED_MS, `left=$(${left}) && test -z "$left" || ! sleep 1`)
+    return untilThere(this.node, `left=$(${left}) && test -z "$left" || ! sleep 1`)
   }
 
   /** Runs a bash script in the user's login shell, which starts in their home. */

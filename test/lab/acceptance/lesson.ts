@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
 import { inBrowser, logIn, screenshot, stopNotebook } from '../browser.ts'
-import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const COURSE = '/shared/groups/class'
@@ -35,10 +34,10 @@ git add .; git -c user.name=teacher -c user.email=teacher@example.edu commit -qm
 
 async function workInTerminal(lab: ServicesLab, page: Page): Promise<void> {
   await page.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
-  await untilThere(lab.node, CONVERGED_MS, `test -e ${HOME}/week1/exercise.sh`)
+  await untilThere(lab.node, `test -e ${HOME}/week1/exercise.sh`)
   await page.locator('.xterm-screen').click()
   await page.keyboard.type('cd ~/week1; bash exercise.sh >log 2>&1; echo $? >code\n')
-  await untilThere(lab.node, CONVERGED_MS, `test -s ${HOME}/week1/code`)
+  await untilThere(lab.node, `test -s ${HOME}/week1/code`)
   const log = await lab.node.read(`cat ${HOME}/week1/log`)
   assert.equal(await lab.node.read(`cat ${HOME}/week1/code`), '0', log)
   assert.match(log, /srun does not work in a notebook that runs in Kubernetes/)
@@ -108,7 +107,7 @@ export function lessonTests(test: Suite, lab: ServicesLab, password: string): vo
       const repo = `${COURSE}/handouts/week1`
       const query = new URLSearchParams({ repo, branch: 'main', urlpath: 'lab/tree/week1?reset' })
       await page.goto(`/hub/user-redirect/git-pull?${query.toString()}`)
-      await untilSlowly('the form shows what is free', async () => {
+      await until('the form shows what is free', async () => {
         await page.reload()
         const outlook = await page.textContent('[for=size1] [data-place=kubernetes]')
         return /starts now.*Free in SLURM: 3 CPUs/s.test(

@@ -1,10 +1,10 @@
 // (Campaign.) A node is killed: passwords outlast it, the Cluster page shows it, and alerts fire.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
-import { put, untilThere } from '../agents.ts'
+import { put } from '../agents.ts'
 import { inBrowser, logIn } from '../browser.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { passwd, untilPassword } from '../logins.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { PASSWORD } from './students.ts'
 
@@ -22,7 +22,7 @@ http.server.HTTPServer((sys.argv[1], 8099), Hook).serve_forever()`
 
 export function lostNodeTests(test: Suite, lab: ServicesLab): void {
   const received = (pattern: string) =>
-    untilThere(lab.nodes[2], CONVERGED_MS, `grep -q '${pattern}' /root/alerts || ! sleep 1`)
+    untilThere(lab.nodes[2], `grep -q '${pattern}' /root/alerts || ! sleep 1`)
 
   test.campaign(
     'lost node: a test alert fails without its receivers, and then reaches them',
@@ -41,7 +41,7 @@ export function lostNodeTests(test: Suite, lab: ServicesLab): void {
       await put(third, Buffer.from(RECEIVER), '/root/receiver.py')
       await third.read(`apt-get -qq update && apt-get -qq install python3-aiosmtpd
       systemd-run -qG -u receiver -p StandardOutput=truncate:/root/alerts python3 -u /root/receiver.py ${third.ipv4}`)
-      await untilThere(third, CONVERGED_MS, 'cluster-os monitoring test')
+      await untilThere(third, 'cluster-os monitoring test')
       await received('^Subject: .*Test')
       await received('"summary":"a test')
       for (const node of lab.nodes) {
@@ -63,7 +63,7 @@ export function lostNodeTests(test: Suite, lab: ServicesLab): void {
       assert.match(await third.read('cluster-os monitoring alerts'), /NodeDown +node1 is down/)
       const url = `https://${third.ipv4}:30443`
       await lab.cluster.ready('jupyterhub')
-      await untilThere(third, CONVERGED_MS, `curl -fskm 5 ${url}/hub/health || ! sleep 2`)
+      await untilThere(third, `curl -fskm 5 ${url}/hub/health || ! sleep 2`)
       await inBrowser(async (browser) => {
         const page = await logIn(browser, url, 'demo', PASSWORD)
         await page.getByRole('link', { name: 'Cluster', exact: true }).click()

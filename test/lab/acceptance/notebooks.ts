@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
-import { overlayOf, untilThere } from '../agents.ts'
+import { overlayOf } from '../agents.ts'
 import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from '../browser.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { assertOwnPortsOnly } from './proxied-ports.ts'
 
@@ -104,7 +104,7 @@ print(asyncio.run(spawner.query_job_status()).name)`
       insert into api_tokens (user_id, prefix, note) select id, 'many', hex(randomblob(500))
       from n, users where name = 'demo'; drop table ballast; create table saved_again (x)`)
     const saved = 'kubectl -n jupyter get secret hub-state -o jsonpath={.data.db} | base64 -d'
-    await untilThere(lab.node, CONVERGED_MS, `${saved} | zgrep -q saved_again`)
+    await untilThere(lab.node, `${saved} | zgrep -q saved_again`)
     await sql("delete from api_tokens where prefix = 'many'; drop table saved_again; vacuum")
   })
 }

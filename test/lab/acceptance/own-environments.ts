@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
-import { untilSlowly } from '../cluster.ts'
 import { runCell } from '../kubernetes.ts'
+import { until } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const FILE = 'dependencies: [python=3.12, ipykernel, humanize]'
@@ -75,7 +75,7 @@ print(subprocess.check_output(command, text=True, stderr=subprocess.DEVNULL).str
     for (const node of lab.nodes) {
       assert.notEqual((await lab.tryAs('demo', 'module load demo/mine', node)).exitCode, 0)
       const isGone = 'test ! -e /opt/cluster-os/envs/user.demo.mine'
-      await untilSlowly('it is unmounted', async () => (await node.sh(isGone)).exitCode === 0)
+      await until('it is unmounted', async () => (await node.sh(isGone)).exitCode === 0)
     }
   })
 }

@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { batch, outputOf } from '../environments.ts'
+import { untilThere } from '../wait.ts'
 import { inFolder, withoutLogin } from './daily-work.ts'
 import type { ServicesLab } from './lab.ts'
 
@@ -14,7 +13,7 @@ const TEMPORARY = `folder=$(mktemp -d); trap 'rm -rf $folder' EXIT; cd $folder`
 
 /** The role is ready before its environment has arrived. */
 async function untilConda({ nodes }: ServicesLab): Promise<void> {
-  for (const node of nodes) await untilThere(node, CONVERGED_MS, 'micromamba --version')
+  for (const node of nodes) await untilThere(node, 'micromamba --version')
 }
 
 function pipTests(test: Suite, lab: ServicesLab): void {

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS, statusOn } from '../cluster.ts'
+import { statusOn } from '../cluster.ts'
 import type { TestNode } from '../nodes.ts'
 import { listeners, reachable, type Target } from '../outsider.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const USERS_PORT = 18_786
@@ -72,7 +72,7 @@ export function portTests(test: Suite, lab: ServicesLab): void {
       for (const node of lab.nodes) {
         for (const host of [node.name, node.ipv4]) {
           const connect = `timeout 5 bash -c '</dev/tcp/${host}/${USERS_PORT}'`
-          await untilThere(lab.othersOf(node)[0], CONVERGED_MS, connect)
+          await untilThere(lab.othersOf(node)[0], connect)
         }
       }
       const tried = await Promise.all(lab.nodes.map((node) => assertClosed(node, table)))
@@ -81,7 +81,7 @@ export function portTests(test: Suite, lab: ServicesLab): void {
         assert.match(`${tried.flat().join(' ')} `, each)
     } finally {
       await lab.as('demo', `scancel ${job}`)
-      await untilThere(lab.node, CONVERGED_MS, `test -z "$(squeue -h -j ${job})"`)
+      await untilThere(lab.node, `test -z "$(squeue -h -j ${job})"`)
     }
   })
 

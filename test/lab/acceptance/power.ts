@@ -1,16 +1,15 @@
 // Taking one node out of service, and switching all of them off and on.
 import assert from 'node:assert/strict'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import type { Suite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
 import { heldBy, release, submit, untilState } from '../jobs.ts'
 import { converge } from '../kubernetes.ts'
 import type { TestNode } from '../nodes.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 export const untilReason = (lab: ServicesLab, { name }: TestNode, reason: string): Promise<void> =>
-  untilThere(lab.node, CONVERGED_MS, `sinfo -h -p all -n ${name} -o %E | grep -q '${reason}'`)
+  untilThere(lab.node, `sinfo -h -p all -n ${name} -o %E | grep -q '${reason}'`)
 
 export function powerTests(test: Suite, lab: ServicesLab): void {
   test('power: maintenance waits for a job, moves the leaders, and outlasts a reboot', async () => {
@@ -42,7 +41,7 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
       type filter hook output priority 0; tcp dport 6817 reject with tcp reset; }; }'`)
     const holding = node.sh('cluster-os hook maintenance hold node >/root/hold.log 2>&1')
     try {
-      await untilThere(node, CONVERGED_MS, 'grep "waiting for SLURM" /root/hold.log')
+      await untilThere(node, 'grep "waiting for SLURM" /root/hold.log')
     } finally {
       await node.read('nft delete table ip outage')
     }
@@ -59,7 +58,7 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
     // Without --requeue it waits, and Ctrl-C undoes it.
     await lab.node.read(`systemd-run -qG -u off -p KillMode=mixed -p KillSignal=INT -E HOME=/root \
       cluster-os shutdown --password-file /root/password`)
-    await untilThere(lab.node, CONVERGED_MS, `journalctl -u off | grep -q 'the jobs ${running}'`)
+    await untilThere(lab.node, `journalctl -u off | grep -q 'the jobs ${running}'`)
     assert.equal(await lab.node.read('sinfo -h -p all -o %a'), 'down')
     assert.equal(await lab.node.read('systemctl stop off; sinfo -h -o %E'), 'none')
     assert.equal(await lab.node.read('sinfo -h -p all -o %a'), 'up')
@@ -68,10 +67,10 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
     const containers = lab.nodes.map(({ container }) => container)
     const states = async () =>
       (await $`docker inspect -f ${'{{.State.Status}}'} ${containers}`).stdout
-    await untilSlowly('all are off', async () => !(await states()).includes('running'), states)
+    await until('all are off', async () => !(await states()).includes('running'), states)
     for (const node of lab.nodes.toReversed()) {
       await $`docker start ${node.container}`
-      await untilThere(node, CONVERGED_MS, 'test -S /run/cluster-os/agent.sock')
+      await untilThere(node, 'test -S /run/cluster-os/agent.sock')
     }
     await release(lab.nodes, 'monday')
     for (const job of [running, queued]) await untilState(lab.node, job, 'COMPLETED')

@@ -1,8 +1,7 @@
 // What the acceptance tests ask of SLURM and of a role's variables.
 import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 /** Submits a command from the user's home. Gives the job's id. */
@@ -17,7 +16,7 @@ export const sacct = (lab: ServicesLab, ids: string, fields: string, node = lab.
 export function untilRecorded(lab: ServicesLab, id: string, state: string, node = lab.node) {
   const states = `$(sacct -nPX --jobs ${id} --format State | sort -u)`
   const isOver = `! sacct -nP --jobs ${id} --format State | grep -q RUNNING`
-  return untilThere(node, CONVERGED_MS, `sleep 0.3; test "${states}" = "${state}" && ${isOver}`)
+  return untilThere(node, `sleep 0.3; test "${states}" = "${state}" && ${isOver}`)
 }
 
 /** Sets variables of a role while `body` runs, and removes them afterwards. */

@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
 import type { Suite } from '../../harness.ts'
-import { put, untilThere } from '../agents.ts'
-import { CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import { put } from '../agents.ts'
 import { runCell } from '../kubernetes.ts'
 import { answering, listeners } from '../outsider.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const EXAMPLES = join(ROOT, 'examples/workflows')
@@ -70,7 +70,7 @@ async function assertSchedulerIsInside(lab: ServicesLab): Promise<void> {
   const name = await runCell(lab.node, 'slurm', START_SCHEDULER)
   try {
     const node = lab.nodes.find((each) => each.name === name) ?? assert.fail(name)
-    await untilThere(lab.othersOf(node)[0], CONVERGED_MS, `bash -c '</dev/tcp/${name}/8786'`)
+    await untilThere(lab.othersOf(node)[0], `bash -c '</dev/tcp/${name}/8786'`)
     const ports = (await listeners(node)).filter(([, , port]) => port === 8786 || port === 8787)
     assert.equal(ports.filter(([, host]) => host === node.ipv4).length, 2)
     assert.deepEqual(await answering(node, ports), [])
@@ -138,7 +138,7 @@ dask config get jobqueue.slurm.interface`,
     assert.match(output, /^49098 primes, counted on node1 node2 node3$/m)
     const [, id] = /^job (\d+) failed:[^]*ValueError: primes begin at 2/m.exec(output) ?? []
     assert.notEqual(id, undefined, output)
-    await untilSlowly(
+    await until(
       'sacct has the failure',
       async () => (await stateOf(id)) === 'FAILED',
       () => stateOf(id),

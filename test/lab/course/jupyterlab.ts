@@ -5,8 +5,9 @@ import type { Page } from 'playwright-core'
 import { copyPacked, packedFor } from '../../../lab/packed.ts'
 import type { Suite } from '../../harness.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
-import { DEADLINE_MS, untilThere } from '../agents.ts'
+import { DEADLINE_MS } from '../agents.ts'
 import { inBrowser, newPage } from '../browser.ts'
+import { untilThere } from '../wait.ts'
 
 const HUB = '/usr/share/cluster-os/tasks/jupyterhub'
 const PREFIX = '/opt/cluster-os/envs/role.jupyter/*'
@@ -22,7 +23,7 @@ async function installServer({ node, operator }: ServicesLab): Promise<void> {
   const request = 'src=environment.json.j2 dest=/var/lib/cluster-os-environments/roles/jupyter.json'
   await node.read(`cd ${HUB}; cluster-os exec all -i localhost, -c local -m template -a '${request}'
     systemctl reload-or-restart cluster-os-environments`)
-  await untilThere(node, DEADLINE_MS, `ls ${PREFIX}/bin/jupyter-lab`)
+  await untilThere(node, `ls ${PREFIX}/bin/jupyter-lab`)
 }
 
 async function inLab(lab: ServicesLab, user: string, work: (page: Page) => Promise<void>) {
@@ -31,7 +32,7 @@ async function inLab(lab: ServicesLab, user: string, work: (page: Page) => Promi
   await node.read(`systemd-run -qG -u lab --uid=${user} -p WorkingDirectory='~' -E JUPYTER_TOKEN=${token} \
     bash ${HUB}/notebook/start ${PREFIX} jupyter-lab --no-browser --ip=${node.ipv4} --port=${PORT}`)
   try {
-    await untilThere(node, DEADLINE_MS, `curl -sf --noproxy '*' ${url}/api`)
+    await untilThere(node, `curl -sf --noproxy '*' ${url}/api`)
     await inBrowser(async (browser) => {
       const page = await newPage(browser, url)
       page.setDefaultTimeout(DEADLINE_MS)

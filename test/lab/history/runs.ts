@@ -1,9 +1,9 @@
 // A client that keeps jobs running, and the check that each has run to its end once.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { until } from '../agents.ts'
 import type { TestNode } from '../nodes.ts'
 import { asUser } from '../shared.ts'
+import { until } from '../wait.ts'
 
 export interface Fault {
   /** The names of the nodes that it has hit. */
@@ -86,7 +86,7 @@ export class Runs {
   async violations(faults: readonly Fault[]): Promise<string[]> {
     const queue = async () => await (this.#nodes[0] as TestNode).read('squeue -h -n run')
     const isEmpty = async () => (await queue()) === '' || sleep(2000, false)
-    await until('the queue is through', 1_200_000, isEmpty, queue)
+    await until('the queue is through', isEmpty, queue, 1_200_000)
     const logs = await Promise.all(this.#nodes.map(eventsOn))
     const events = logs.flat().toSorted((a, b) => a.atMs - b.atMs)
     return [...this.submitted].flatMap(([name, submittedMs]) => {

@@ -4,14 +4,14 @@ import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { $ } from '../../../lab/command.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import { $ } from '../../../tooling/command.ts'
+import { type Cluster } from '../cluster.ts'
 import type { Environments } from '../environments.ts'
 import { podNodes, runCell } from '../kubernetes.ts'
 import type { TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { until, untilThere } from '../wait.ts'
 
 /** The version of the environment `db`, which has redis. */
 export const DATABASE = '0123456789'
@@ -75,7 +75,7 @@ const balancer = (name: string, port: number, more = {}) =>
 /** From this machine, which is on the nodes' LAN. */
 async function untilOutside(script: string, pattern: RegExp): Promise<void> {
   const ask = async () => (await $({ nothrow: true })`bash -c ${script}`).stdout
-  await untilSlowly(`${script} gives ${pattern}`, async () => pattern.test(await ask()), ask)
+  await until(`${script} gives ${pattern}`, async () => pattern.test(await ask()), ask)
 }
 const curl = (words: string): string => `curl --noproxy '*' -sm 5 ${words}`
 
@@ -92,7 +92,7 @@ const test = scenario<AppsLab>('apps', (lab) => {
 })
 
 test.after(async () => {
-  await untilThere(cluster.first, CONVERGED_MS, 'kubectl -n user-demo delete deployments --all')
+  await untilThere(cluster.first, 'kubectl -n user-demo delete deployments --all')
 })
 
 test("demo installs helm's own chart, and it answers through the ingress", async () => {
@@ -125,7 +125,7 @@ test("demo's load balancer answers at the nodes' addresses, and not at the hub's
 test('demo has no privileges, and nothing of another user', async () => {
   assert.equal((await asUser('other', apply(claim('mine')))).exitCode, 0)
   const bound = 'kubectl -n user-other get pvc mine -o jsonpath={.spec.volumeName}'
-  await untilThere(cluster.first, CONVERGED_MS, `${bound} | grep pvc`)
+  await untilThere(cluster.first, `${bound} | grep pvc`)
   const volumeName = await cluster.first.read(bound)
   const pod = (spec: object) =>
     apply(object('v1', 'Pod', 'bad', { containers: [container('true')], ...spec }))
@@ -180,10 +180,10 @@ test("demo's pod runs under demo's ids whichever it names, and gets the files of
     const volume = await demo(`kubectl get pvc ${name} -o jsonpath={.spec.volumeName}`)
     const parent = name === 'local' ? '/var/lib/cluster-os-apps' : '/shared/kubernetes'
     const folder = `${parent}/volumes/${volume}`
-    await untilThere(server, CONVERGED_MS, `test $(stat -c %u ${folder}) = ${own}`)
+    await untilThere(server, `test $(stat -c %u ${folder}) = ${own}`)
     await server.read(`cd ${folder} && install -d -m 700 -o 999 old && ln -s /root/ids.json link &&
       chown 0:0 . && kubectl annotate pv ${volume} test=old`)
-    await untilThere(server, CONVERGED_MS, `test $(stat -c %u ${folder}) = ${own}`)
+    await untilThere(server, `test $(stat -c %u ${folder}) = ${own}`)
     await demo(`kubectl exec ids -- touch /mnt/${name}/old/new`)
   }
   assert.equal(await server.read('stat -c %u /root/ids.json'), '0')
@@ -216,14 +216,9 @@ test('a port that is taken gives an event, and SSH still answers', async () => {
   const server = cluster.first
   await server.read(apply(balancer('second', 6379)))
   await server.read(apply(balancer('ssh', 22)))
+  await untilThere(server, "kubectl describe service second | grep 'taken by another Service'")
   await untilThere(
     server,
-    CONVERGED_MS,
-    "kubectl describe service second | grep 'taken by another Service'",
-  )
-  await untilThere(
-    server,
-    CONVERGED_MS,
     "kubectl describe service ssh | grep 'port 22/TCP is taken on node1, node2, node3'",
   )
   await untilOutside(`timeout 5 bash -c 'head -n 1 </dev/tcp/${server.ipv4}/22'`, /^SSH-2/)
@@ -235,16 +230,11 @@ test('the data of a deleted claim is set aside', async () => {
   const holder = cluster.up.find((node) => node.name === name) as TestNode
   await untilThere(
     holder,
-    CONVERGED_MS,
     'ls /var/lib/cluster-os-apps/volumes/deleted/*_default_data-db-0_*/appendonlydir',
   )
   await asUser('other', 'kubectl delete pvc mine')
-  await untilThere(
-    holder,
-    CONVERGED_MS,
-    'ls -d /shared/kubernetes/volumes/deleted/*_user-other_mine_*',
-  )
-  await untilThere(cluster.first, CONVERGED_MS, 'test -z "$(kubectl get pv -o name 2>&1)"')
+  await untilThere(holder, 'ls -d /shared/kubernetes/volumes/deleted/*_user-other_mine_*')
+  await untilThere(cluster.first, 'test -z "$(kubectl get pv -o name 2>&1)"')
 })
 
 test('deploy keeps manifests and a chart applied, and uninstalls them', async () => {
@@ -303,7 +293,7 @@ test('demo loads an image of their own, which cannot take the name of another', 
   assert.equal(await read('base', 'localhost/base:1', 'echo base'), 'base')
   assert.match(await demo('kubectl image list'), /^localhost\/user-demo\/app:1 .*my app.tgz$/)
   await demo('kubectl delete pod own base; kubectl image remove app:1')
-  await untilThere(cluster.first, CONVERGED_MS, 'test "$(ls /shared/kubernetes/images)" = nodes')
+  await untilThere(cluster.first, 'test "$(ls /shared/kubernetes/images)" = nodes')
 })
 
 test("kubectl works on the operator's machine with the kubeconfig alone", async () => {
@@ -332,7 +322,6 @@ test('a user who leaves the group loses the access', async () => {
   assert.equal((await operator.operate("config set users.other.groups '[]'")).exitCode, 0)
   await untilThere(
     cluster.first,
-    CONVERGED_MS,
     "kubectl --kubeconfig /root/kept get pods 2>&1 | grep -E 'Unauthorized|logged in'",
   )
 })
@@ -348,11 +337,7 @@ test("the holder of the address is killed: the hub's URL works, and a pod has it
       await untilOutside(curl(`--cacert ${authority} ${url}/hub/login`), /JupyterHub/)
     }
     const query = `from zeroconf import Zeroconf, AddressResolverIPv4; z = Zeroconf(interfaces=["${node.ipv4}"]); r = AddressResolverIPv4("room.local."); r.request(z, 3000); print(r.parsed_addresses())`
-    await untilThere(
-      node,
-      CONVERGED_MS,
-      `/opt/cluster-os/apps/bin/python -c '${query}' | grep -F ${address}`,
-    )
+    await untilThere(node, `/opt/cluster-os/apps/bin/python -c '${query}' | grep -F ${address}`)
   }
   await hub()
   const preference = {
@@ -373,7 +358,7 @@ test("the holder of the address is killed: the hub's URL works, and a pod has it
   }
   await demo(`${apply(claim('data'))}\n${apply(workload('Deployment', 'writer', pod))}`)
   const untilLines = (count: number) =>
-    untilSlowly(`${count} pods have written`, async () => {
+    until(`${count} pods have written`, async () => {
       const read =
         'kubectl --request-timeout=10s exec "$(kubectl get pod -l app=writer --sort-by .metadata.creationTimestamp -o name | tail -n 1)" -- cat /data/pods'
       return (await asUser('demo', read, node)).stdout.match(/^writer-/gm)?.length === count
@@ -390,7 +375,7 @@ test('switched off, it ends the ingress and the access, and keeps the volumes', 
   await cluster.first.read('cp /shared/kubernetes/access/demo /root/kept')
   await operator.operated('config set roles.apps.state off')
   const refused = "kubectl --kubeconfig /root/kept get pods 2>&1 | grep -E 'Unauthorized|logged in'"
-  await untilThere(cluster.first, CONVERGED_MS, refused)
+  await untilThere(cluster.first, refused)
   await untilOutside(`${curl(cluster.first.ipv4)}; echo $?`, /^7$/m)
   await cluster.first.read('test -s /shared/kubernetes/volumes/pvc-*/pods')
 })

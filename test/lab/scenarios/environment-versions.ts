@@ -4,12 +4,13 @@ import assert from 'node:assert/strict'
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
-import { untilAllList, untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { untilAllList } from '../agents.ts'
+import { type Cluster } from '../cluster.ts'
 import { batch, type Environments, type EnvironmentsLab, outputOf } from '../environments.ts'
 import { heldBy, release } from '../jobs.ts'
 import { nodesAt, type TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { untilThere } from '../wait.ts'
 
 const CHANNEL = 'file:///mnt/shared/channel'
 const greet = (version: string, channel = CHANNEL): string =>
@@ -50,7 +51,7 @@ test('a job on the old version finishes while a new one is rolled out, and rollb
   const script = `#!/bin/bash\nmodule load my-tools\ntouch /tmp/loaded\n${heldBy('rolled')}\nsrun greet\n`
   const options = `--constraint=env_my-tools --nodelist ${operator.node.name}`
   const id = await batch(operator.node, script, options)
-  await untilThere(operator.node, CONVERGED_MS, 'test -e /tmp/loaded')
+  await untilThere(operator.node, 'test -e /tmp/loaded')
   await operator.operated(`env add my-tools ${await operator.write(greet('2'))}`)
   for (const node of cluster.up) assert.match(await loaded(node, 'greet'), /^greet 2 /)
   await release(cluster.up, 'rolled')
@@ -92,17 +93,13 @@ test('a late node gets them from its peers, without builder, channel or loop dev
   await late.read('rm /dev/loop*')
   await cluster.join(late)
   // Until then, the dead builder counts among the three that are ready.
-  await untilAllList([cluster.first], cluster.up, CONVERGED_MS)
+  await untilAllList([cluster.first], cluster.up)
   for (const role of ['users', 'environments']) await cluster.ready(role)
   assert.match(await loaded(late, 'greet'), /^greet 1 /)
   await late.read('test ! -e /var/cache/cluster-os-environments')
   const shown = await late.read('cluster-os env show my-tools')
   assert.match(shown, /node4: unpacked to the disk, as loop mounts do not work there/)
-  await untilThere(
-    late,
-    CONVERGED_MS,
-    'scontrol show node node4 | grep -q "Features=.*env_my-tools"',
-  )
+  await untilThere(late, 'scontrol show node node4 | grep -q "Features=.*env_my-tools"')
   await cluster.restart(builder)
   for (const role of ['environments', 'slurm']) await cluster.ready(role)
   assert.match(await loaded(builder, 'greet'), /^greet 1 /)

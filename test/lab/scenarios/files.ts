@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { ServicesLab } from '../acceptance/lab.ts'
-import { untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { type Cluster } from '../cluster.ts'
 import { asDemo, untilState } from '../jobs.ts'
 import { scenario } from '../scenario.ts'
 import { asUser, brickOf, untilSafe, volumeIdOn } from '../shared.ts'
+import { untilThere } from '../wait.ts'
 
 let lab: ServicesLab
 let cluster: Cluster
@@ -30,7 +30,7 @@ test('a new cluster creates one volume with three copies, and the homes are in i
 })
 
 test('the volume heals the changed names of a folder, and not all of them', async () => {
-  await untilThere(lab.node, CONVERGED_MS, "gluster volume info | grep 'granular-entry-heal: en'")
+  await untilThere(lab.node, "gluster volume info | grep 'granular-entry-heal: en'")
 })
 
 test("a batch job's output can be read on every node", async () => {
@@ -69,8 +69,7 @@ test('the selftest passes, and reads a file of /shared on every node', async () 
   assert.doesNotMatch(await asDemo(nodes[0], 'ls -A ~'), /selftest/)
 })
 
-const onAll = (script: string) =>
-  Promise.all(nodes.map((node) => untilThere(node, CONVERGED_MS, script)))
+const onAll = (script: string) => Promise.all(nodes.map((node) => untilThere(node, script)))
 
 test("a user who returns gets a new shared home, and a site's own group folder stays", async () => {
   await lab.operate("config set users.eve '{}'")

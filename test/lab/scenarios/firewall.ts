@@ -1,12 +1,12 @@
 // The firewall of the role mesh, on a cluster that began without the setting `user_ports`.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { $ } from '../../../lab/command.ts'
-import { untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { $ } from '../../../tooling/command.ts'
+import { type Cluster } from '../cluster.ts'
 import type { TestNode } from '../nodes.ts'
 import { answering, type Target } from '../outsider.ts'
 import { scenario } from '../scenario.ts'
+import { untilThere } from '../wait.ts'
 
 let cluster: Cluster
 let node: TestNode
@@ -64,7 +64,7 @@ const test = scenario<{ cluster: Cluster }>('firewall', async (lab) => {
   node = cluster.first
   for (const [port, uid] of Object.entries(OWNERS)) {
     await node.read(`systemd-run setpriv --reuid ${uid} python3 -c ${quoteWord(SERVER)} ${port}`)
-    await untilThere(node, CONVERGED_MS, `ss -Htln sport = ${port} | grep .`)
+    await untilThere(node, `ss -Htln sport = ${port} | grep .`)
   }
 })
 
@@ -111,9 +111,9 @@ test('mesh addresses are closed from the boot on, and a deleted table returns', 
   const isLoaded = 'nft list table inet cluster_os | grep drop'
   for (const verb of ['delete', 'flush']) {
     await cluster.ready('mesh')
-    await untilThere(node, CONVERGED_MS, `${isLoaded} && nft ${verb} table inet cluster_os`)
+    await untilThere(node, `${isLoaded} && nft ${verb} table inet cluster_os`)
   }
-  await untilThere(node, CONVERGED_MS, isLoaded)
+  await untilThere(node, isLoaded)
 })
 
 export { test as firewall }

@@ -1,10 +1,9 @@
 // A login name passes to another person and back, and then the files of both are purged.
 import assert from 'node:assert/strict'
 import type { ServicesLab } from '../acceptance/lab.ts'
-import { untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
 import { isPassword } from '../logins.ts'
 import { scenario } from '../scenario.ts'
+import { untilThere } from '../wait.ts'
 
 const JOBS = 'sacct -nXP -S now-1days -o jobname'
 
@@ -15,8 +14,7 @@ const test = scenario('namesakes', (given: ServicesLab) => {
   lab = given
 })
 
-const onAll = (script: string) =>
-  Promise.all(lab.nodes.map((node) => untilThere(node, CONVERGED_MS, script)))
+const onAll = (script: string) => Promise.all(lab.nodes.map((node) => untilThere(node, script)))
 const ssh = (key: string): string =>
   `ssh -n -i /root/tom-${key} -o BatchMode=yes -o StrictHostKeyChecking=accept-new tom@node2`
 
@@ -27,7 +25,7 @@ async function add(flags: string): Promise<void> {
 
 async function runJob(name: string): Promise<void> {
   await lab.as('tom', `srun -J ${name} true`)
-  await untilThere(lab.node, CONVERGED_MS, `${JOBS} -u tom | grep -qx ${name}`)
+  await untilThere(lab.node, `${JOBS} -u tom | grep -qx ${name}`)
 }
 
 test('a name that returns has an empty home and no jobs, and the old keys are refused', async () => {
@@ -45,7 +43,7 @@ test('a name that returns has an empty home and no jobs, and the old keys are re
 
   // With no wait between them, a node may see only the second change.
   await lab.operate('user remove tom')
-  await untilThere(node, CONVERGED_MS, 'cluster-os config show | grep tom=')
+  await untilThere(node, 'cluster-os config show | grep tom=')
   await add('--ssh-key /root/tom-new.pub')
   await onAll(`test "$(id -u tom)" != ${firstUid} && ! ${isPassword('tom', lab.password)}`)
   assert.equal(await node.read(`${ssh('new')} ls`), '')

@@ -5,11 +5,11 @@ import { setTimeout } from 'node:timers/promises'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
 import type { VersionState } from '../../../tasks/environments/commands/state.ts'
-import { until, untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS, untilSlowly } from '../cluster.ts'
+import { type Cluster } from '../cluster.ts'
 import type { Environments, EnvironmentsLab } from '../environments.ts'
 import type { Ran, TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { until, untilThere } from '../wait.ts'
 
 const SECRET = 'only-root-reads-this'
 /** Packages whose link scripts run in the build. */
@@ -42,7 +42,7 @@ const greeting = (name: string, node: TestNode): Promise<string> =>
 
 async function untilOffered(name: string, isOffered: boolean, on = cluster.up): Promise<void> {
   const script = `test ${isOffered ? '' : '!'} -e /opt/cluster-os/modules/${name}/.modulerc.lua`
-  for (const node of on) await untilThere(node, CONVERGED_MS, script)
+  for (const node of on) await untilThere(node, script)
 }
 
 const configure = (variable: string, value: string): Promise<void> =>
@@ -91,7 +91,7 @@ test('a build runs as its user, ends with their command, and packs no file of ro
     cluster-os env remove prying; kill $!`
   assert.match((await tryAs('other', interrupted)).stderr, /you have a build running/)
   const jobs = '/var/cache/cluster-os-environments/users/*/job'
-  await untilThere(node, CONVERGED_MS, `! pgrep -u other -x sleep && ! ls -d ${jobs}`)
+  await untilThere(node, `! pgrep -u other -x sleep && ! ls -d ${jobs}`)
 })
 
 test('a build has limits, which a kill names, and ends when the account expires', async () => {
@@ -100,7 +100,7 @@ test('a build has limits, which a kill names, and ends when the account expires'
   const duringBuild = async (script: string): Promise<[string, string]> => {
     await node.read('rm -f /tmp/slow-began')
     const building = tryAs('other', add('slow', 'slow'))
-    await untilThere(node, CONVERGED_MS, 'rm /tmp/slow-began')
+    await untilThere(node, 'rm /tmp/slow-began')
     return [await node.read(script), (await building).stderr]
   }
   // systemd in a container may lack the memory controller, so the test sends the signal.
@@ -113,7 +113,7 @@ test('a build has limits, which a kill names, and ends when the account expires'
   const refused = await tryAs('other', add('more', 'greet'))
   await node.read('chage --expiredate -1 other')
   for (const text of [ended, refused.stderr]) assert.match(text, /your account has expired/)
-  await untilThere(node, CONVERGED_MS, '! pgrep -u other -x sleep')
+  await untilThere(node, '! pgrep -u other -x sleep')
 })
 
 test("the operator's limits and removal override what a user has stored", async () => {
@@ -123,7 +123,7 @@ test("the operator's limits and removal override what a user has stored", async 
   await configure('environments_user_limits', '{other: {count: 0}}')
   await untilOffered('other/prying', false)
   const isShown = async () => (await operator.newest('other/prying')).state === 'over the limit'
-  await untilSlowly('it is shown as over the limit', isShown)
+  await until('it is shown as over the limit', isShown)
   await configure('environments_user_limits', '{}')
   await untilOffered('other/prying', true)
   await operator.operated('env remove other/prying')
@@ -170,7 +170,7 @@ export const many = scenario<EnvironmentsLab>('many', async (lab) => {
   await setUp(lab)
   await operator.configure(['roles', 'slurm', 'state'], 'off')
   // MOUNT numbers the devices by the count of mounts, so none may be left over.
-  await untilThere(nodes[0], CONVERGED_MS, '! grep -q squashfs /proc/mounts')
+  await untilThere(nodes[0], '! grep -q squashfs /proc/mounts')
 })
 
 many(
@@ -204,7 +204,7 @@ many(
       await setTimeout(5000)
       return (await installed()) === cluster.up.length * 400
     }
-    await until('all nodes have all versions', 4 * CONVERGED_MS, isSpread, count)
+    await until('all nodes have all versions', isSpread, count)
     await cluster.ready('environments')
     assert.equal(await first.read('findmnt -rn -t squashfs | wc -l'), '400')
     assert.equal(await greeting('e198', late), 'greet e198-aaaaaaaaaa')
@@ -213,7 +213,7 @@ many(
     const recipe = '{channels: [file:///mnt/shared/channel], dependencies: [greet=2]}'
     await operator.operated(`env add built ${await operator.write(recipe)}`)
     const images = async () => (await operator.newest('built')).nodes.map(({ image }) => image)
-    await untilSlowly('all nodes name their image', async () => (await images()).every(Boolean))
+    await until('all nodes name their image', async () => (await images()).every(Boolean))
     assert.equal(new Set(await images()).size, 1)
     assert.match(await greeting('built', late), /^greet 2 /)
   },
@@ -225,7 +225,7 @@ many('switching the role off leaves no mount, module, socket or cache', async ()
   const left =
     `/opt/cluster-os/envs/* /opt/cluster-os/modules/* /run/cluster-os-environments/user.sock
     /var/cache/cluster-os-environments`.replace('\n', '')
-  for (const node of cluster.up) await untilThere(node, CONVERGED_MS, `! ls -d ${left} | grep .`)
+  for (const node of cluster.up) await untilThere(node, `! ls -d ${left} | grep .`)
 })
 
 export { test as own }

@@ -1,13 +1,13 @@
 // The manual's example of `controller` and `servers`, examples/etcd, on four nodes.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { $ } from '../../../lab/command.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { $ } from '../../../tooling/command.ts'
+import { type Cluster } from '../cluster.ts'
 import { Environments } from '../environments.ts'
 import { nodesAt, type TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { untilThere } from '../wait.ts'
 
 let cluster: Cluster
 /** On the last node, which is the spare at first. */
@@ -38,7 +38,7 @@ const test = scenario<{ cluster: Cluster }>('quorum', async (lab) => {
   await cluster.ready('mesh')
   // A newcomer refuses to change the configuration until it has fetched its bundles.
   const active = await cluster.first.read('cluster-os config show | cksum')
-  await untilThere(spare, CONVERGED_MS, `test "$(cluster-os config show | cksum)" = '${active}'`)
+  await untilThere(spare, `test "$(cluster-os config show | cksum)" = '${active}'`)
   operator = await Environments.on(spare, cluster)
   await $`docker cp ${join(ROOT, 'examples/etcd')} ${operator.node.container}:/root/etcd`
 })
@@ -57,7 +57,7 @@ test('a new setting restarts each server only after the one before works again',
   await operator.operated('config set roles.quorum.vars.quorum_quota_mb 1')
   const spans: number[][] = []
   for (const node of servers) {
-    await untilThere(node, CONVERGED_MS, 'pgrep -ax etcd | grep -q "bytes 1048576$"')
+    await untilThere(node, 'pgrep -ax etcd | grep -q "bytes 1048576$"')
     await etcdctl(node, 'get greeting')
     const last = async (text: string): Promise<number> =>
       Number.parseFloat(
@@ -79,7 +79,7 @@ test('the acting server dies: the spare replaces it, and it returns as a spare',
   const servers = await threeServers()
   for (const node of servers) assert.equal(await etcdctl(node, 'get greeting'), 'greeting\nhello')
   await cluster.restart(actor)
-  await untilThere(actor, CONVERGED_MS, 'ls -d /var/lib/quorum.former-*/data')
+  await untilThere(actor, 'ls -d /var/lib/quorum.former-*/data')
   assert.deepEqual(await threeServers(), servers)
 })
 

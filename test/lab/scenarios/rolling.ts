@@ -1,10 +1,10 @@
 // A role with `strict_serial` on real nodes: a release that is not ready, or a node that is down,
 // keeps a change from the others.
 import assert from 'node:assert/strict'
-import { untilThere } from '../agents.ts'
-import { type Cluster, CONVERGED_MS } from '../cluster.ts'
+import { type Cluster } from '../cluster.ts'
 import { nodesAt, type TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { untilThere } from '../wait.ts'
 
 let cluster: Cluster
 let bundle: string
@@ -19,7 +19,7 @@ const releases = async () =>
 
 async function untilAllHave(release: string): Promise<void> {
   for (const node of cluster.up) {
-    await untilThere(node, CONVERGED_MS, `grep -qs ${release} /etc/rolling`)
+    await untilThere(node, `grep -qs ${release} /etc/rolling`)
   }
   await cluster.ready('rolling')
 }
@@ -46,11 +46,11 @@ test('no node is changed while the last one is down, and all are when it returns
   const [last] = nodesAt(cluster.started, 3) as [TestNode]
   await cluster.kill(last)
   const stopped = 'cluster-os logs rolling | grep -q "strict_serial stops the round"'
-  await untilThere(cluster.first, CONVERGED_MS, stopped)
+  await untilThere(cluster.first, stopped)
   await roll('later')
   const rounds = 'cluster-os runs | grep -c rolling'
   const before = await cluster.first.read(rounds)
-  await untilThere(cluster.first, CONVERGED_MS, `test $(${rounds}) -gt ${before} && ${stopped}`)
+  await untilThere(cluster.first, `test $(${rounds}) -gt ${before} && ${stopped}`)
   assert.equal(await releases(), 'fixed fixed')
   await cluster.restart(last)
   await untilAllHave('later')

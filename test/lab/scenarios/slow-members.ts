@@ -1,10 +1,10 @@
 // Members whose play takes longer than the 30 s that a round waits once the next one is due.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DEADLINE_MS, until, untilThere } from '../agents.ts'
 import type { Cluster } from '../cluster.ts'
 import type { TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { until, untilThere } from '../wait.ts'
 
 /** Of node1 and node2. They differ, so that one finishes while the other is being waited for. */
 const SECONDS = [40, 55]
@@ -29,8 +29,7 @@ test('the rounds end after two slow members have missed one', async () => {
   const bundle = await desired.push('slow', first)
   for (const round of ['first', 'second']) {
     await desired.apply(`roles: {slow: {bundle: ${bundle}, vars: {slow_round: ${round}}}}\n`, first)
-    const hasBegun = (node: TestNode) =>
-      untilThere(node, DEADLINE_MS, `grep -qx ${round} /root/checks`)
+    const hasBegun = (node: TestNode) => untilThere(node, `grep -qx ${round} /root/checks`)
     await Promise.all(up.map(hasBegun))
   }
   const checks = async (): Promise<string> =>
@@ -40,7 +39,7 @@ test('the rounds end after two slow members have missed one', async () => {
     await sleep(QUIET_MS)
     return before === (await checks())
   }
-  await until('no member checks again', 600_000, isQuiet, checks)
+  await until('no member checks again', isQuiet, checks, 600_000)
   assert.match(await first.read('cluster-os runs'), /unfinished on node[12], node[12]/)
 })
 

@@ -2,14 +2,14 @@
 // node2 reaches. A container that reboots stops, so the test starts it again, as firmware would.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
-import { put, untilThere } from '../agents.ts'
-import { CONVERGED_MS } from '../cluster.ts'
+import { put } from '../agents.ts'
 import { untilHealthy } from '../health.ts'
 import { heldBy, release, submit, untilState } from '../jobs.ts'
 import type { TestNode } from '../nodes.ts'
 import { scenario } from '../scenario.ts'
+import { untilThere } from '../wait.ts'
 
 let lab: ServicesLab
 
@@ -71,9 +71,9 @@ test('an update that waits for a job can be cancelled', async () => {
   await untilState(lab.node, job, 'RUNNING')
   const asked = await lab.operator.operate('upgrade --system /root/updates.tar --timeout 1s')
   assert.equal(asked.exitCode, 4, asked.stdout + asked.stderr)
-  await untilThere(lab.node, CONVERGED_MS, `cluster-os status | grep -q 'for the jobs ${job}'`)
+  await untilThere(lab.node, `cluster-os status | grep -q 'for the jobs ${job}'`)
   await lab.operate('upgrade --system --cancel')
-  await untilThere(lab.node, CONVERGED_MS, '! cluster-os status | grep -q updating')
+  await untilThere(lab.node, '! cluster-os status | grep -q updating')
   const stateAfter = (step: string) =>
     lab.node.read(`cluster-os hook maintenance ${step} node >&2; sinfo -h -n node1 -o %T`)
   assert.match(await stateAfter('check'), /^mixed/)
@@ -132,7 +132,7 @@ test('run again, it reboots all nodes in turn, and no write and no job fails', a
   assert.deepEqual(await onAll(lost), ['', '', ''])
   for (const count of await onAll('wc -l </root/written')) assert.ok(Number(count) > 20)
   assert.ok(Number(await lab.as('demo', 'ls jobs-* | wc -l; touch end')) > 5)
-  await untilThere(lab.node, CONVERGED_MS, 'test -z "$(squeue -h || echo unknown)"')
+  await untilThere(lab.node, 'test -z "$(squeue -h || echo unknown)"')
   assert.equal(await lab.as('demo', 'cat jobs-* | sort -u | wc -l; cat jobs-* | wc -l'), '100\n100')
   await untilHealthy(lab.node)
 })

@@ -1,6 +1,6 @@
 // The time and the peak memory of work in a lab. Memory is sampled from this machine's /proc.
 import { readdirSync, readFileSync } from 'node:fs'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import type { TestNode } from '../nodes.ts'
 
 const SAMPLE_MS = 100

@@ -7,9 +7,8 @@ import { seconds, timed } from '../../bench/ratios.ts'
 import { DUMP, SNAPSHOT } from '../acceptance/accounting-faults.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { sbatch, untilRecorded } from '../acceptance/slurm.ts'
-import { untilThere } from '../agents.ts'
-import { untilSlowly } from '../cluster.ts'
 import { converge } from '../kubernetes.ts'
+import { until, untilThere } from '../wait.ts'
 
 export const FILES_EACH = 200
 export const JOBS_EACH = 1000
@@ -52,7 +51,7 @@ async function visit(lab: ServicesLab, username: string, text?: string): Promise
     await sleep(CACHED_MS)
     const page = () => read('/hub/cluster')
     const isShown = async () => (await page()).includes(text)
-    return [login, await seconds(() => untilSlowly(`the page has ${text}`, isShown, page))]
+    return [login, await seconds(() => until(`the page has ${text}`, isShown, page))]
   } finally {
     await hub.dispose()
   }
@@ -74,9 +73,9 @@ async function failOver(lab: ServicesLab): Promise<number> {
   const bytes = Number(await leader.read(`stat -c %s /${DUMP}`))
   console.log(`the dump has ${Math.round(bytes / 2 ** 20)} MiB`)
   const isCopied = `sleep 1; test $(tar -xzOf ${SNAPSHOT} ${DUMP} | wc -c) -gt ${Math.round(0.99 * bytes)}`
-  for (const node of standbys) await untilThere(node, LIMIT_MS, isCopied)
+  for (const node of standbys) await untilThere(node, isCopied, LIMIT_MS)
   await lab.cluster.kill(leader)
-  const time = await seconds(() => untilThere(standbys[0], LIMIT_MS, `${HISTORY} || ! sleep 2`))
+  const time = await seconds(() => untilThere(standbys[0], `${HISTORY} || ! sleep 2`, LIMIT_MS))
   await lab.cluster.restart(leader)
   lab.cluster.up = [...lab.nodes]
   await converge(lab.node)

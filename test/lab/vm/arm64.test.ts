@@ -2,17 +2,14 @@
 // so its disk has the packages already.
 import assert from 'node:assert/strict'
 import { ensurePackage } from '../../../lab/agents.ts'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { arm64Devices } from './arm64-disk.ts'
 import { Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { asDemo, Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/arm64', {
-  covers: ['agent/package', 'playbooks', 'tasks/slurm', 'tasks/users'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/arm64', { timeoutMs: VM_LIMIT_MS })
 
 let shop: Workshop
 let room: Room

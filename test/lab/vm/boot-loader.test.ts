@@ -4,18 +4,15 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { $ } from '../../../lab/command.ts'
-import { ensureKeyring } from '../../../lab/keyring.ts'
-import { mirrorFor } from '../../../lab/mirror.ts'
-import { ensurePrograms } from '../../../lab/programs.ts'
 import { ROOT } from '../../../lab/site.ts'
+import { $ } from '../../../tooling/command.ts'
+import { ensureKeyring } from '../../../tooling/keyring.ts'
+import { mirrorFor } from '../../../tooling/mirror.ts'
+import { ensurePrograms } from '../../../tooling/programs.ts'
 import { labSuite } from '../../harness.ts'
 import { device, type Firmware, Machine, stopMachines, VM_LIMIT_MS, VM_TOOLS } from './machine.ts'
 
-const test = labSuite('lab/vm/boot-loader', {
-  covers: ['images/boot-loader', 'tasks/system'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/boot-loader', { timeoutMs: VM_LIMIT_MS })
 
 const PACKAGES = `systemd-sysv udev python3 linux-image-cloud-amd64 initramfs-tools e2fsprogs
   grub-pc-bin grub-efi-amd64-signed shim-signed`.split(/\s+/)

@@ -1,16 +1,13 @@
 // WireGuard ignores a handshake that is dated before the last one. Two virtual machines show that,
 // as containers share one clock.
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { type Guest, MESH_ADDRESS, startWorker } from './guest.ts'
 import { stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/clocks-back', {
-  covers: ['agent/package', 'tasks/wireguard'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/clocks-back', { timeoutMs: VM_LIMIT_MS })
 
 /** It ends the sessions, as three minutes would. The dates of the handshakes are kept. */
 const REKEY = 'ip link set cos0 down && ip link set cos0 up && cos0-mesh reload'

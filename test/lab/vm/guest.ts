@@ -1,6 +1,6 @@
 // A virtual machine that has joined the lab's cluster, reached by SSH with the workshop's `key`.
 import assert from 'node:assert/strict'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { membersOn, overlayOf } from '../agents.ts'
 import type { TestNode } from '../nodes.ts'
 import { FIXED_ADDRESSES, Machine } from './machine.ts'

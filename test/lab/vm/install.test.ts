@@ -3,16 +3,13 @@
 import assert from 'node:assert/strict'
 import { statSync } from 'node:fs'
 import { fileMark } from '../../../agent/src/shared/sys/files.ts'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
 // It costs `make test-cluster` nothing, which leaves this folder out.
-const test = labSuite('lab/vm/install', {
-  covers: ['images', 'agent/src/cli/image'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/install', { timeoutMs: VM_LIMIT_MS })
 
 const QUESTION = /type reboot, to restart\./
 

@@ -4,9 +4,10 @@ import assert from 'node:assert/strict'
 import { createHash, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { fileMark } from '../../../agent/src/shared/sys/files.ts'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
-import { overlayOf, untilThere } from '../agents.ts'
+import { overlayOf } from '../agents.ts'
+import { untilThere } from '../wait.ts'
 import { type Guest, joinedGuest, MESH_ADDRESS, NO_TIME_POOL } from './guest.ts'
 import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
@@ -14,10 +15,7 @@ import { accessPoint, START_ACCESS_POINT } from './wifi.ts'
 import { DISK_BYTES, Workshop } from './workshop.ts'
 
 // It costs `make test-cluster` nothing, which leaves this folder out.
-const test = labSuite('lab/vm/join', {
-  covers: ['images', 'agent/src/cli/image', 'agent/package', 'tasks/shared', 'tasks/slurm'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/join', { timeoutMs: VM_LIMIT_MS })
 
 const QUESTION = /type reboot, to restart\./
 const ARTIFACT = randomBytes(2 ** 20)
@@ -71,7 +69,7 @@ async function joined(machine: Machine): Promise<Guest> {
   const mesh = await guest.read(MESH_ADDRESS)
   await guest.until(`grep -qwF ${mesh} /etc/hosts`)
   assert.equal(await guest.read('hostname --ip-address'), mesh)
-  await untilThere(member, VM_LIMIT_MS, `getent hosts ${guest.name} | grep -qwF ${mesh}`)
+  await untilThere(member, `getent hosts ${guest.name} | grep -qwF ${mesh}`)
   return guest
 }
 
@@ -135,7 +133,7 @@ test("the first machine joins with the kernel's WireGuard, Secure Boot and AppAr
 
 test('it runs a SLURM job in a cgroup that limits its memory', async () => {
   const { member } = await theRoom()
-  await untilThere(member, VM_LIMIT_MS, `sinfo -h -n ${first.name} -o %t | grep -qx idle`)
+  await untilThere(member, `sinfo -h -n ${first.name} -o %t | grep -qx idle`)
   const limit = "$(sed 's/^0:://; s,/step_.*,,' /proc/self/cgroup)/memory.max"
   const job = shop.put('job', `hostname; cat /proc/self/cgroup "/sys/fs/cgroup${limit}"`)
   await $`docker cp ${job} ${member.container}:/root/job`

@@ -6,10 +6,11 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { accelerator, processor } from '../../../images/packer.ts'
 import { CACHE } from '../../../images/step.ts'
-import { until } from '../agents.ts'
+import { setStallLimit, until } from '../wait.ts'
 
 /** Only ends a test that hangs: without KVM on a busy machine, a boot takes many minutes. */
 export const VM_LIMIT_MS = 2_400_000
+setStallLimit(VM_LIMIT_MS)
 /** The consoles stay there after a test. */
 const LOGS = join(CACHE, 'consoles')
 const OVMF = '/usr/share/OVMF'
@@ -164,7 +165,7 @@ export class Machine {
     const find = (): RegExpExecArray | null => pattern.exec(this.#console.slice(this.#read))
     const end = async (): Promise<string> => this.#console.slice(-2000)
     const isOver = async (): Promise<boolean> => find() !== null || !running.has(this)
-    await until(`the console shows ${pattern}`, VM_LIMIT_MS, isOver, end)
+    await until(`the console shows ${pattern}`, isOver, end)
     const found = find()
     if (found === null) throw new Error(`QEMU has ended before ${pattern}: ${await end()}`)
     const from = this.#read

@@ -1,19 +1,16 @@
 // Machines boot the installer from a member, beside a DHCP server that knows nothing of it.
 import assert from 'node:assert/strict'
 import { fileMark } from '../../../agent/src/shared/sys/files.ts'
-import { $ } from '../../../lab/command.ts'
 import type { Machine as Listed } from '../../../tasks/netboot/commands/machines.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
-import { untilThere } from '../agents.ts'
+import { untilThere } from '../wait.ts'
 import { joinedGuest } from './guest.ts'
 import { device, type Firmware, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/netboot', {
-  covers: ['images', 'tasks/netboot'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/netboot', { timeoutMs: VM_LIMIT_MS })
 
 const FINGERPRINT = /Fingerprint: (\S{19})\s.*as usual/s
 
@@ -46,7 +43,7 @@ async function machineWith(name: string, firmware: Firmware, disk: string): Prom
 
 async function waiting(machine: Machine): Promise<string> {
   const [, fingerprint = ''] = FINGERPRINT.exec(await machine.expect(FINGERPRINT)) ?? []
-  await untilThere(room.member, VM_LIMIT_MS, `ls /run/cluster-os-netboot/machines/${fingerprint}`)
+  await untilThere(room.member, `ls /run/cluster-os-netboot/machines/${fingerprint}`)
   assert.equal(await stateOf(fingerprint), 'waiting')
   return fingerprint
 }
@@ -112,7 +109,7 @@ for (const firmware of ['secure', 'bios'] as const) {
 
 test('it stops by itself when the time is up', async () => {
   assert.doesNotMatch(await operate('netboot', 'start', IMAGE.image, '--for', '10s'), /copying/)
-  await untilThere(room.member, VM_LIMIT_MS, '! systemctl is-active cluster-os-netboot')
+  await untilThere(room.member, '! systemctl is-active cluster-os-netboot')
   await assert.rejects(operate('netboot', 'list'), /does not serve the installer/)
   assert.equal(await room.member.read('ss -Hlnu sport 67 or sport 69 or sport 4011'), '')
 })

@@ -1,7 +1,7 @@
 // SLURM's leader dies, a virtual machine takes over, and its power is cut. Unlike a container, it
 // loses what it has not synced. Two lab nodes are the first leader and the third voter.
 import assert from 'node:assert/strict'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { put } from '../agents.ts'
 import type { TestNode } from '../nodes.ts'
@@ -10,10 +10,7 @@ import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/power-cut', {
-  covers: ['agent/src/cluster/leader', 'tasks/shared', 'tasks/slurm'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/power-cut', { timeoutMs: VM_LIMIT_MS })
 
 const SPOOL = '/var/lib/cluster-os/state/services/slurm'
 const JOBS = 5

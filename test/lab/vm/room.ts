@@ -4,11 +4,11 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { installAgent } from '../../../lab/agents.ts'
-import { $ } from '../../../lab/command.ts'
 import { SERVICES_BASE } from '../../../lab/image.ts'
-import { untilThere } from '../agents.ts'
+import { $ } from '../../../tooling/command.ts'
 import { type Started, startNodes, type TestNode } from '../nodes.ts'
-import { device, VM_LIMIT_MS } from './machine.ts'
+import { untilThere } from '../wait.ts'
+import { device } from './machine.ts'
 import { IMAGE, type Workshop } from './workshop.ts'
 
 const NAME = `vm${process.pid}`
@@ -51,7 +51,7 @@ export class Room {
 
   /** Waits until the command succeeds on the first member. */
   until(command: string): Promise<void> {
-    return untilThere(this.member, VM_LIMIT_MS, `{ ${command}; } || ! sleep 3`)
+    return untilThere(this.member, `{ ${command}; } || ! sleep 3`)
   }
 
   /** In a namespace of its own, where it can answer nobody else. */

@@ -1,7 +1,7 @@
 // `setup`, from the installed package, writes a stick. A blank virtual machine installs from it, and a
 // second `setup` takes it to a first job. The machine reaches no other.
 import assert from 'node:assert/strict'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { type Started, startNodes } from '../nodes.ts'
 import { CTRL_C, reply, Workstation } from '../workstation.ts'
@@ -9,10 +9,7 @@ import { VM_LIMIT_MS } from './machine.ts'
 import { Solo } from './solo.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/setup', {
-  covers: ['agent/src/cli/image', 'agent/src/cli/setup', 'images'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/setup', { timeoutMs: VM_LIMIT_MS })
 
 const PASSWORD = 'correct horse'
 const KEY = reply('Password of the operator key', PASSWORD)

@@ -6,11 +6,11 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '../../../images/packer.ts'
 import { CACHE } from '../../../images/step.ts'
-import { $ } from '../../../lab/command.ts'
+import { $ } from '../../../tooling/command.ts'
 import { onLabFailure } from '../../harness.ts'
-import { until } from '../agents.ts'
 import { statusOn } from '../cluster.ts'
 import type { Ran } from '../nodes.ts'
+import { until } from '../wait.ts'
 import { device, FIXED_ADDRESSES, type Firmware, Machine, VM_LIMIT_MS } from './machine.ts'
 import type { Workshop } from './workshop.ts'
 
@@ -118,7 +118,7 @@ export class Solo {
   /** Polls at long intervals. The machine may reboot meanwhile. */
   async until(script: string): Promise<void> {
     const holds = async () => (await this.sh(script)).exitCode === 0 || sleep(15_000, false)
-    await until(script, VM_LIMIT_MS, holds, async () => (await this.sh('cluster-os status')).stdout)
+    await until(script, holds, async () => (await this.sh('cluster-os status')).stdout)
   }
 
   /** An operator's command, on this machine. */
@@ -142,8 +142,11 @@ export class Solo {
       const found = await services()
       return found.length > 0 && found.every(({ health }) => health === 'ok')
     }
-    await until('all services', 2 * VM_LIMIT_MS, isReady, async () =>
-      JSON.stringify(await services()),
+    await until(
+      'all services',
+      isReady,
+      async () => JSON.stringify(await services()),
+      2 * VM_LIMIT_MS,
     )
   }
 

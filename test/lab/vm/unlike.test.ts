@@ -1,8 +1,8 @@
 // Two virtual machines of 2 GB with Nehalem CPUs join a newer lab node. The clock of one starts
 // years behind, and that of the other an hour ahead.
 import assert from 'node:assert/strict'
-import { $ } from '../../../lab/command.ts'
 import { trustLikeThisMachine } from '../../../lab/environment.ts'
+import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { Environments } from '../environments.ts'
 import { type Guest, NO_TIME_POOL, startWorker } from './guest.ts'
@@ -11,7 +11,6 @@ import { asDemo, Room } from './room.ts'
 import { Workshop } from './workshop.ts'
 
 const test = labSuite('lab/vm/unlike', {
-  covers: ['images', 'tasks/environments', 'tasks/slurm', 'tasks/system', 'tasks/wireguard'],
   // The first test waits for a boot, and then for the roles.
   timeoutMs: 2 * VM_LIMIT_MS,
 })

@@ -1,18 +1,15 @@
 // A second disk and new kernels, on one virtual machine that has the only copy of /shared.
 import assert from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
-import { $ } from '../../../lab/command.ts'
-import { ensureKeyring } from '../../../lab/keyring.ts'
-import { mirrorFor } from '../../../lab/mirror.ts'
+import { $ } from '../../../tooling/command.ts'
+import { ensureKeyring } from '../../../tooling/keyring.ts'
+import { mirrorFor } from '../../../tooling/mirror.ts'
 import { labSuite } from '../../harness.ts'
 import { device, VM_LIMIT_MS } from './machine.ts'
 import { Solo } from './solo.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/upkeep', {
-  covers: ['images', 'tasks/shared', 'tasks/system'],
-  timeoutMs: VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/upkeep', { timeoutMs: VM_LIMIT_MS })
 
 const BRICKS = '/srv/cluster-os-shared'
 const FILES = 'cd /shared/public && sha256sum * && stat -c "%n %a %U %h %Y %N" *'

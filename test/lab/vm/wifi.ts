@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { CACHE } from '../../../images/step.ts'
-import { $ } from '../../../lab/command.ts'
-import { ensureKeyring } from '../../../lab/keyring.ts'
-import { mirrorFor } from '../../../lab/mirror.ts'
+import { $ } from '../../../tooling/command.ts'
+import { ensureKeyring } from '../../../tooling/keyring.ts'
+import { mirrorFor } from '../../../tooling/mirror.ts'
 import { device } from './machine.ts'
 import type { Workshop } from './workshop.ts'
 

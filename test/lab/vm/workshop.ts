@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import type { ProcessPromise } from 'zx/core'
 import { imageFiles } from '../../../images/image.ts'
 import { Operator } from '../../../lab/agents.ts'
-import { $ } from '../../../lab/command.ts'
-import { ensurePrograms } from '../../../lab/programs.ts'
 import { currentRun, makeLab, ROOT } from '../../../lab/site.ts'
+import { $ } from '../../../tooling/command.ts'
+import { ensurePrograms } from '../../../tooling/programs.ts'
 import { device, stopMachines, VM_TOOLS } from './machine.ts'
 
 export const IMAGE = imageFiles('debian13')

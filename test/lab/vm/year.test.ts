@@ -8,10 +8,7 @@ import { VM_LIMIT_MS } from './machine.ts'
 import { Solo } from './solo.ts'
 import { Workshop } from './workshop.ts'
 
-const test = labSuite('lab/vm/year', {
-  covers: ['images', 'tasks/environments', 'tasks/jupyterhub', 'tasks/kubernetes'],
-  timeoutMs: 2 * VM_LIMIT_MS,
-})
+const test = labSuite('lab/vm/year', { timeoutMs: 2 * VM_LIMIT_MS })
 
 /** All services saturate two emulated cores, and the hub's proxy then misses its 10 s to start. */
 const HAS_ALL = accelerator() === 'kvm'

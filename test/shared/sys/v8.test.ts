@@ -7,10 +7,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { suite } from '../../harness.ts'
 
-const test = suite('shared/sys/v8', {
-  covers: ['agent/src/shared/sys', 'agent/package', 'package.json'],
-  timeoutMs: 600_000,
-})
+const test = suite('shared/sys/v8', { timeoutMs: 600_000 })
 
 // The hang needs code that is still being compiled.
 delete process.env['NODE_COMPILE_CACHE']

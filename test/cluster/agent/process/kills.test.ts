@@ -63,7 +63,6 @@ let folder: string
 let lanes: readonly Lane[]
 
 const test = suite('cluster/agent/process/kills', {
-  covers: ['agent/src/cluster/agent', 'agent/src/cluster/identity', 'agent/src/cluster/node'],
   timeoutMs: COUNT === undefined ? 360_000 : 3_600_000,
 })
 

@@ -1,6 +1,6 @@
 // Runs generate.py on a fresh node, like the one that test/lab/modules.test.ts starts.
 import { join } from 'node:path'
-import { $ } from '../../../../lab/command.ts'
+import { $ } from '../../../../tooling/command.ts'
 import { startNodes } from '../../../lab/nodes.ts'
 import { ensureAnsible } from '../../../oracle.ts'
 
