@@ -1,9 +1,10 @@
 // make image: node images/build.ts BASE [MANIFEST] [DISTRIBUTION]
 import { relative } from 'node:path'
+import { packParts } from '../tooling/pack.ts'
 import { ROOT } from '../tooling/paths.ts'
+import { main, say } from '../tooling/step.ts'
+import { distributionNamed, putBeside } from './beside.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
-import { distributionNamed, packParts, putBeside } from './pack.ts'
-import { main, say } from './step.ts'
 
 await main(async () => {
   const [base = '', pinFile, name = ''] = process.argv.slice(2)

@@ -3,7 +3,7 @@
 import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../tooling/command.ts'
-import { run } from './step.ts'
+import { run } from '../tooling/step.ts'
 
 export interface InstalledPackage {
   readonly name: string

@@ -12,9 +12,20 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { ensurePackage } from '../lab/agents.ts'
+import { ensurePackage } from '../tooling/node-package.ts'
 import { ROOT } from '../tooling/paths.ts'
 import { ensurePrograms, isRoot } from '../tooling/programs.ts'
+import {
+  CACHE,
+  DIST,
+  digestOf,
+  filesIn,
+  run,
+  say,
+  sha256Of,
+  VERSION,
+  writeSums,
+} from '../tooling/step.ts'
 import type { BaseImage } from './base/base-image.ts'
 import { debianBase } from './base/debian.ts'
 import { ubuntuBase } from './base/ubuntu.ts'
@@ -22,7 +33,6 @@ import { extractFiles, installedPackages, privateFiles } from './contents.ts'
 import { type Manifest, packageDifferences, pinsOf, readManifest } from './manifest.ts'
 import { BASES, type Base, packagesOf } from './packages.ts'
 import { packerVersion, runPacker } from './packer.ts'
-import { CACHE, DIST, digestOf, filesIn, run, say, sha256Of, VERSION, writeSums } from './step.ts'
 
 export interface ImageFiles {
   readonly folder: string

@@ -1,71 +1,32 @@
-// The packages of the node image. Those of the services are the lab's own list.
-import { SERVICE_PACKAGES } from '../lab/image.ts'
+// The packages of the node image for each base, from the list that it shares with the lab.
+import { IMAGE_ONLY, listed, NODE_PACKAGES } from '../tooling/node-contents.ts'
 
 export const BASES = ['ubuntu2404', 'debian13'] as const
 export type Base = (typeof BASES)[number]
 
-const NETWORK = ['nftables', 'wireguard-tools', 'wpasupplicant', 'wireless-regdb', 'iw', 'iproute2']
-const SYSTEM = [
-  'apparmor',
-  'ca-certificates',
-  'iputils-ping',
-  'procps',
-  'dbus',
-  'smartmontools',
-  'logrotate',
-]
-/** For settings that are off by default. */
-const OPTIONAL = ['libpam-slurm-adopt', 'restic', 'ethtool', 'dnsmasq-base']
-const MICROCODE = ['intel-microcode', 'amd64-microcode']
-/** The installer is assembled from the image's own kernel, loaders and programs. */
-const INSTALLER = [
-  'initramfs-tools',
-  'zstd',
-  'fdisk',
-  'grub-pc-bin',
-  'grub-efi-amd64-signed',
-  'shim-signed',
-  'efibootmgr',
-  'pxelinux',
-  'syslinux-common',
-  'openssl',
+/** Ubuntu's cloud image has these from the start. */
+const CLOUD_PACKAGES = [
+  ...IMAGE_ONLY.cloudInit.packages,
+  ...IMAGE_ONLY.network.packages,
+  ...IMAGE_ONLY.udev.packages,
+  'systemd-sysv',
+  'libpam-systemd',
+  'openssh-server',
+  'sudo',
+  'e2fsprogs',
+  'dosfstools',
 ]
 
-/** For common wired and wireless adapters, and AMD's GPUs. */
-const DEBIAN_FIRMWARE = [
-  'amd-graphics',
-  'atheros',
-  'bnx2',
-  'bnx2x',
-  'brcm80211',
-  'intel-misc',
-  'iwlwifi',
-  'libertas',
-  'mediatek',
-  'misc-nonfree',
-  'realtek',
-]
+/** SLURM before 24.11 opens libpmix.so, which only libpmix-dev has. */
+const UBUNTU_PACKAGES = ['linux-image-generic', 'linux-firmware', 'libpmix-dev']
 
-const HARDWARE: Readonly<Record<Base, readonly string[]>> = {
-  ubuntu2404: ['linux-image-generic', 'linux-firmware'],
-  debian13: ['linux-image-amd64', ...DEBIAN_FIRMWARE.map((name) => `firmware-${name}`)],
-}
+/** All that the Debian image is made from. */
+export const DEBIAN_PACKAGES = [...NODE_PACKAGES, ...listed(IMAGE_ONLY, 'packages')]
 
-/** SLURM before 24.11 opens libpmix.so, which only this package has. */
-const FOR_OLDER_SLURM: Readonly<Record<Base, readonly string[]>> = {
-  ubuntu2404: ['libpmix-dev'],
-  debian13: [],
-}
-
+/** What provisioning installs on the base's cloud image. */
 export function packagesOf(base: Base): string[] {
-  return [
-    ...HARDWARE[base],
-    ...MICROCODE,
-    ...INSTALLER,
-    ...NETWORK,
-    ...SYSTEM,
-    ...SERVICE_PACKAGES,
-    ...FOR_OLDER_SLURM[base],
-    ...OPTIONAL,
-  ]
+  const added = DEBIAN_PACKAGES.filter((name) => !CLOUD_PACKAGES.includes(name))
+  if (base === 'debian13') return added
+  const debianKernel: readonly string[] = IMAGE_ONLY.kernel.packages
+  return [...UBUNTU_PACKAGES, ...added.filter((name) => !debianKernel.includes(name))]
 }

@@ -5,7 +5,7 @@ import { readPacked } from '../agent/src/cli/image/packed.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { withPrivateFolder } from '../agent/src/shared/sys/files.ts'
 import { ensurePrograms } from '../tooling/programs.ts'
-import { run } from './step.ts'
+import { run } from '../tooling/step.ts'
 
 export interface PackedPackage {
   readonly name: string

@@ -11,11 +11,11 @@ import {
 } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { SERVICE_UNITS } from '../lab/image.ts'
 import { $ } from '../tooling/command.ts'
+import { SERVICE_UNITS } from '../tooling/node-contents.ts'
 import { ROOT } from '../tooling/paths.ts'
+import { run, say } from '../tooling/step.ts'
 import type { BaseImage } from './base/base-image.ts'
-import { run, say } from './step.ts'
 
 export interface Provisioning {
   readonly deb: string

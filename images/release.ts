@@ -3,14 +3,15 @@ import { copyFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node
 import { basename, join, relative } from 'node:path'
 import { readComponents } from '../agent/licences.ts'
 import { $ } from '../tooling/command.ts'
+import { packParts } from '../tooling/pack.ts'
 import { ROOT } from '../tooling/paths.ts'
 import { ensurePrograms } from '../tooling/programs.ts'
+import { DIST, filesIn, main, run, say, VERSION, writeSums } from '../tooling/step.ts'
+import { distributionNamed, packedNames, putBeside } from './beside.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
 import { readManifest } from './manifest.ts'
-import { distributionNamed, packedNames, packParts, putBeside } from './pack.ts'
 import { archiveLicences } from './packed-licences.ts'
 import { billOfMaterials } from './sbom.ts'
-import { DIST, filesIn, main, run, say, VERSION, writeSums } from './step.ts'
 
 const LICENCES = './usr/share/doc/cluster-os/third-party-licences.txt'
 

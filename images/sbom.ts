@@ -1,9 +1,9 @@
 // The software bill of materials of a release, in CycloneDX 1.5: the packages of the image and of
 // the packed environments. Node and the bundled npm packages are parts of the package cluster-os.
 import type { Component } from '../agent/licences.ts'
+import { VERSION } from '../tooling/step.ts'
 import type { Manifest } from './manifest.ts'
 import type { PackedContents } from './packed-licences.ts'
-import { VERSION } from './step.ts'
 
 export function billOfMaterials(
   manifest: Manifest,

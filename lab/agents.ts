@@ -2,47 +2,23 @@
 // with the operator's own commands.
 import { spawnSync } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PROGRAMS } from '../agent/src/cli/common/program-digest.ts'
 import { AGENT_SOCKET } from '../agent/src/cluster/node/live-inventory.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from '../tooling/command.ts'
-import { say } from '../tooling/say.ts'
 import type { NodeDescription } from './node.ts'
 import { type Lab, ROOT } from './site.ts'
 
-const DIST = join(ROOT, 'dist')
 const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
 const SEED = '/etc/cluster-os/seed.yml'
 const JOINED = '/var/lib/cluster-os/identity/cluster'
 
-/** The newest file of these decides whether the package is rebuilt. */
-const SOURCES = ['agent', 'docs', 'playbooks', 'tasks']
+export { ensurePackage } from '../tooling/node-package.ts'
 
 export const labDistribution = (): string => process.env['KUBERNETES'] || 'upstream'
-
-/** `dist/cluster-os_VERSION_amd64.deb`, built when it is older than what it is made of. */
-export async function ensurePackage(): Promise<string> {
-  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
-    version: string
-  }
-  const file = join(DIST, `cluster-os_${version}_amd64.deb`)
-  const newest = Math.max(...SOURCES.map((folder) => newestIn(join(ROOT, folder))))
-  if (existsSync(file) && statSync(file).mtimeMs > newest) return file
-  say('building the package of a node')
-  await $`${process.execPath} ${join(ROOT, 'agent/package.ts')}`
-  return file
-}
 
 /** The same package as a later version, whose programs and built-in role are others to the byte. */
 export async function newerPackage(deb: string, folder: string): Promise<string> {
@@ -63,14 +39,6 @@ export async function newerPackage(deb: string, folder: string): Promise<string>
   await $({ cwd: tree })`find usr -type f -exec md5sum {} + > DEBIAN/md5sums`
   await $`dpkg-deb --root-owner-group -Zgzip -z1 --build ${tree} ${file}`
   return file
-}
-
-function newestIn(folder: string): number {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .reduce((newest, { parentPath, name }) => {
-      return Math.max(newest, statSync(join(parentPath, name)).mtimeMs)
-    }, 0)
 }
 
 /** What an operator of the lab's cluster has: a home with its keys, made at the first call. */

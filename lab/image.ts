@@ -1,23 +1,35 @@
 // The base image of a node: a recipe, the digest that names its result, and the build by
 // mmdebstrap and docker import. It holds no identity: keys and machine id come with each node.
-import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { ClusterError } from '../agent/src/shared/errors.ts'
+import { contentOf, keyOf, withLock } from '../tooling/cache.ts'
 import { $ } from '../tooling/command.ts'
 import { ensureKeyring } from '../tooling/keyring.ts'
 import { type Distribution, mirrorFor } from '../tooling/mirror.ts'
+import {
+  CORE_PACKAGES,
+  LAB_OMITTED_FOLDERS,
+  LAB_ONLY,
+  listed,
+  NODE_PACKAGES,
+  SERVICE_UNITS,
+} from '../tooling/node-contents.ts'
+import { SHARED_CACHE } from '../tooling/paths.ts'
 import { ensurePrograms } from '../tooling/programs.ts'
 import { say } from '../tooling/say.ts'
-import { ROOT } from './site.ts'
+import { filesIn } from '../tooling/step.ts'
+
+export { SERVICE_PACKAGES } from '../tooling/node-contents.ts'
 
 interface Base {
   readonly distribution: Distribution
   readonly suite: string
   readonly components: string
-  /** Beside PACKAGES. */
+  /** Beside CORE_PACKAGES and the lab's own. */
   readonly packages?: readonly string[]
+  readonly hasManuals?: boolean
 }
 
 /** What the roles of the release 4e8a9fbb install. */
@@ -41,34 +53,6 @@ const RELEASED_PACKAGES = [
   'runc',
 ]
 
-const TOOLS_PACKAGES =
-  `build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
-  git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less wget zip dos2unix`.split(
-    /\s+/,
-  )
-const ACCOUNTING_PACKAGES = ['slurmdbd', 'mariadb-server-core', 'mariadb-client']
-const MONITORING_PACKAGES = ['prometheus', 'prometheus-alertmanager', 'prometheus-node-exporter']
-
-/** What the built-in roles install: with it in the image, a node needs no archive. */
-export const SERVICE_PACKAGES = [
-  ...RELEASED_PACKAGES,
-  ...TOOLS_PACKAGES,
-  ...ACCOUNTING_PACKAGES,
-  ...MONITORING_PACKAGES,
-]
-
-/** Roles start these after configuring them. By default chrony would query a public pool. */
-export const SERVICE_UNITS = [
-  'chrony',
-  'munge',
-  'slurmctld',
-  'slurmd',
-  'glusterd',
-  'etcd',
-  'containerd',
-  ...MONITORING_PACKAGES,
-]
-
 /** The values of LAB_BASE. */
 const BASES: Readonly<Record<string, Base>> = {
   debian13: {
@@ -80,7 +64,8 @@ const BASES: Readonly<Record<string, Base>> = {
     distribution: 'debian',
     suite: 'trixie',
     components: 'main',
-    packages: SERVICE_PACKAGES,
+    packages: NODE_PACKAGES,
+    hasManuals: true,
   },
   'debian13-released': {
     distribution: 'debian',
@@ -101,39 +86,19 @@ const BASES: Readonly<Record<string, Base>> = {
 }
 
 export const DEFAULT_BASE = 'debian13'
-/** The default base with the packages of the built-in services. */
+/** The base that is like the image: tooling/node-contents.ts names the differences. */
 export const SERVICES_BASE = 'debian13-services'
 /** The same as 4e8a9fbb had it: a role that was added later installs its packages itself. */
 export const RELEASED_BASE = 'debian13-released'
 
 const ANSWER_LIMIT_SECONDS = 10
 
-// python3 and python3-apt are for Ansible beside us; our own engine needs sshd and /bin/sh.
-const PACKAGES = [
-  'systemd-sysv',
-  'dbus',
-  'openssh-server',
-  'python3',
-  'python3-apt',
-  'sudo',
-  'iproute2',
-  'nftables',
-  'wireguard-tools',
-  'wireguard-go',
-  'procps',
-  'iputils-ping',
-  'ca-certificates',
-  'libfaketime',
-]
-
-const UNREAD = ['doc', 'info', 'locale', 'man'].map((name) => `path-exclude=/usr/share/${name}/*`)
-
 /** Run in the new root as the last step; `$1` is its path. */
 const CUSTOMIZE = [
   'chroot "$1" useradd --create-home --shell /bin/bash ops',
   'chroot "$1" systemctl enable ssh.service lab-devices.service',
   'chroot "$1" systemctl disable ssh.socket',
-  'chroot "$1" systemctl mask sshd-keygen.service apt-daily.timer apt-daily-upgrade.timer',
+  `chroot "$1" systemctl mask ${listed(LAB_ONLY, 'maskedUnits').join(' ')}`,
   `for unit in ${SERVICE_UNITS.join(' ')}; do chroot "$1" systemctl -q disable $unit 2>&- || :; done`,
   'rm -f "$1"/etc/munge/munge.key',
   'rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hostname "$1"/etc/resolv.conf',
@@ -146,13 +111,11 @@ const ROOTFS = join(import.meta.dirname, 'rootfs')
 /** `cluster-os-lab:BASE-DIGEST`; the digest covers everything but the mirror. */
 function imageTag(baseName: string): string {
   const base = baseOf(baseName)
-  const files = filesUnder(ROOTFS).map((path) => [
-    relative(ROOTFS, path),
-    readFileSync(path, 'utf8'),
-  ])
-  const recipe = JSON.stringify([base, PACKAGES, UNREAD, CUSTOMIZE, files])
-  const digest = createHash('sha256').update(recipe).digest('hex').slice(0, 12)
-  return `cluster-os-lab:${baseName}-${digest}`
+  const files = filesIn(ROOTFS).map((name) => {
+    const path = join(ROOTFS, name)
+    return [name, contentOf(path), statSync(path).mode & 0o100]
+  })
+  return `cluster-os-lab:${baseName}-${keyOf([base, mmdebstrapArguments(baseName), files])}`
 }
 
 async function isThere(tag: string): Promise<boolean> {
@@ -174,29 +137,34 @@ export async function isWithinReach(baseName: string): Promise<boolean> {
 export async function ensureImage(baseName: string): Promise<string> {
   const tag = imageTag(baseName)
   if (await isThere(tag)) return tag
-  const base = baseOf(baseName)
-  await ensurePrograms({ mmdebstrap: 'mmdebstrap' })
-  const mirror = mirrorFor(base.distribution)
-  const keyring = await ensureKeyring(base.distribution, mirror)
-  say(`building the base image ${tag} by mmdebstrap, about a minute`)
-  // By way of a file: half an image, from a build that was interrupted, must not get the name.
-  const file = join(ROOT, '.cache', `${tag.replace(':', '-')}.tar`)
-  mkdirSync(join(ROOT, '.cache'), { recursive: true })
-  try {
-    const options = mmdebstrapArguments(base, keyring)
-    const building = $({ nothrow: true })`mmdebstrap ${options} ${base.suite} ${file} ${mirror}`
-    for await (const line of createInterface(building.stderr)) {
-      if (/^I: (?:running apt|downloading|extracting|installing|creating)/.test(line)) {
-        say(line.slice('I: '.length))
-      }
-    }
-    const built = await building
-    if (built.exitCode !== 0) throw buildError(baseName, built.stderr)
-    await $`docker import ${file} ${tag}`
-  } finally {
-    rmSync(file, { force: true })
-  }
+  await withLock(join(SHARED_CACHE, `${tag}.lock`), async () => {
+    if (!(await isThere(tag))) await build(baseName, tag)
+  })
   return tag
+}
+
+async function build(baseName: string, tag: string): Promise<void> {
+  const { distribution, suite } = baseOf(baseName)
+  await ensurePrograms({ mmdebstrap: 'mmdebstrap' })
+  const mirror = mirrorFor(distribution)
+  const keyring = await ensureKeyring(distribution, mirror)
+  say(`building the base image ${tag} by mmdebstrap, which takes minutes`)
+  const words = [...mmdebstrapArguments(baseName), `--keyring=${keyring}`, suite, '-', mirror]
+  const options = { nothrow: true, cwd: import.meta.dirname }
+  const building = $(options)`set -o pipefail; mmdebstrap ${words} | docker import -`
+  for await (const line of createInterface(building.stderr)) {
+    if (/^I: (?:running apt|downloading|extracting|installing|creating)/.test(line)) {
+      say(line.slice('I: '.length))
+    }
+  }
+  const built = await building
+  const id = built.stdout.trim()
+  // Half an image, from a build that failed or was interrupted, must not get the name.
+  if (built.exitCode !== 0) {
+    if (id !== '') await $({ nothrow: true })`docker image rm ${id}`
+    throw buildError(baseName, built.stderr)
+  }
+  await $`docker tag ${id} ${tag}`
 }
 
 function buildError(baseName: string, stderr: string): ClusterError {
@@ -206,15 +174,30 @@ function buildError(baseName: string, stderr: string): ClusterError {
   })
 }
 
-function mmdebstrapArguments(base: Base, keyring: string): string[] {
+/** The packages that a base is made from. */
+export function packagesIn(baseName: string): string[] {
+  const { packages = [] } = baseOf(baseName)
+  return [...new Set([...CORE_PACKAGES, ...listed(LAB_ONLY, 'packages'), ...packages])]
+}
+
+/** They name no path of this machine, as they are part of the tag. mmdebstrap runs in lab/. */
+function mmdebstrapArguments(baseName: string): string[] {
+  const { components, hasManuals = false } = baseOf(baseName)
+  const omitted = [...LAB_OMITTED_FOLDERS, ...(hasManuals ? [] : ['man'])]
+  const excluded = omitted.map((name) => `'path-exclude=/usr/share/${name}/*'`).join(' ')
   return [
     '--variant=apt',
-    `--components=${base.components}`,
-    `--keyring=${keyring}`,
-    `--include=${[...PACKAGES, ...(base.packages ?? [])].join(',')}`,
+    '--format=tar',
+    `--components=${components}`,
+    `--include=${packagesIn(baseName).join(',')}`,
     '--aptopt=Acquire::Languages "none"',
-    ...UNREAD.map((option) => `--dpkgopt=${option}`),
-    `--customize-hook=sync-in ${ROOTFS} /`,
+    '--dpkgopt=force-unsafe-io',
+    // With --dpkgopt=path-exclude, mmdebstrap would start a filter for each essential package.
+    `--extract-hook=printf '%s\\n' ${excluded} > "$1"/etc/dpkg/dpkg.cfg.d/lab`,
+    `--essential-hook=rm -rf ${omitted.map((name) => `"$1"/usr/share/${name}/*`).join(' ')}`,
+    // `man` needs no index; only `apropos` does.
+    '--essential-hook=echo man-db man-db/auto-update boolean false | chroot "$1" debconf-set-selections',
+    '--customize-hook=sync-in rootfs /',
     ...CUSTOMIZE.map((command) => `--customize-hook=${command}`),
   ]
 }
@@ -225,11 +208,4 @@ function baseOf(name: string): Base {
   throw new ClusterError('LAB', `no base is called ${name}`, {
     hint: `LAB_BASE is one of ${Object.keys(BASES).join(', ')}`,
   })
-}
-
-function filesUnder(folder: string): string[] {
-  return readdirSync(folder)
-    .toSorted()
-    .map((name) => join(folder, name))
-    .flatMap((path) => (statSync(path).isDirectory() ? filesUnder(path) : [path]))
 }

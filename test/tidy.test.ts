@@ -6,7 +6,15 @@ import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { suite } from './harness.ts'
 import { errorCodes, failureTests, lockFile, modulePages } from './tidy/docs.ts'
-import { cycles, folderCycles, layers, packages, serviceNames, specifiers } from './tidy/imports.ts'
+import {
+  buildFolders,
+  cycles,
+  folderCycles,
+  layers,
+  packages,
+  serviceNames,
+  specifiers,
+} from './tidy/imports.ts'
 import { ledgerRows } from './tidy/ledger.ts'
 import { purity, sleeps } from './tidy/purity.ts'
 import { ownFolders } from './tidy/services.ts'
@@ -68,6 +76,16 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
       [['agent/src/cli/a.ts', "const b = await import('../bin/b.ts')"]],
       [['agent/src/bin/a.ts', "import { b } from '../../../test/b.ts'"]],
       [['agent/src/elsewhere/a.ts', '']],
+    ],
+  ],
+  [
+    'lab/ and images/ do not import each other, and tooling/ imports neither',
+    buildFolders,
+    [
+      [['lab/a.ts', "import { b } from '../images/b.ts'"]],
+      [['images/base/a.ts', "import type { B } from '../../lab/b.ts'"]],
+      [['tooling/a.ts', "export { b } from '../lab/b.ts'"]],
+      [['tooling/a.ts', "import { b } from '../images/b.ts'"]],
     ],
   ],
   [

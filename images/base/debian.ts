@@ -4,43 +4,28 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { SERVICE_UNITS } from '../../lab/image.ts'
 import { ensureKeyring } from '../../tooling/keyring.ts'
 import { mirrorFor } from '../../tooling/mirror.ts'
+import { SERVICE_UNITS } from '../../tooling/node-contents.ts'
 import { ensurePrograms } from '../../tooling/programs.ts'
-import { packagesOf } from '../packages.ts'
-import { CACHE, run, say, sha256Of } from '../step.ts'
+import { CACHE, run, say, sha256Of } from '../../tooling/step.ts'
+import { DEBIAN_PACKAGES } from '../packages.ts'
 import type { BaseImage } from './base-image.ts'
 
 const SUITE = 'trixie'
 const COMPONENTS = 'main non-free-firmware'
 const DEBIAN = 'http://deb.debian.org/debian'
-/** Ubuntu's cloud image has these from the start. */
-const CLOUD_PACKAGES = [
-  'systemd-sysv',
-  'systemd-resolved',
-  'libpam-systemd',
-  'udev',
-  'cloud-init',
-  'cloud-guest-utils',
-  'netplan.io',
-  'openssh-server',
-  'sudo',
-  'e2fsprogs',
-  'dosfstools',
-]
 const RECIPE = ['debian.ts', 'debian-disk', 'grub.cfg', '../boot-loader']
 
 /** `pins`: the text of an apt preferences file. The result is cached by its recipe. */
 export async function debianBase(pins: string): Promise<BaseImage> {
-  const packages = [...CLOUD_PACKAGES, ...packagesOf('debian13')]
   const scripts = RECIPE.map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))
   const recipe = createHash('sha256').update(
-    JSON.stringify([packages, SERVICE_UNITS, pins, scripts]),
+    JSON.stringify([DEBIAN_PACKAGES, SERVICE_UNITS, pins, scripts]),
   )
   const file = join(CACHE, `debian13-${recipe.digest('hex').slice(0, 12)}.raw`)
   if (existsSync(file)) say(`using the cached base ${file}`)
-  else await build(file, packages, pins)
+  else await build(file, DEBIAN_PACKAGES, pins)
   return { file, sha256: await sha256Of(file), source: `mmdebstrap ${SUITE}`, hasPackages: true }
 }
 

@@ -6,7 +6,7 @@ import { $ } from '../../tooling/command.ts'
 import { ensureKeyring } from '../../tooling/keyring.ts'
 import { mirrorFor } from '../../tooling/mirror.ts'
 import { ensurePrograms } from '../../tooling/programs.ts'
-import { CACHE, say, sha256Of } from '../step.ts'
+import { CACHE, say, sha256Of } from '../../tooling/step.ts'
 import type { BaseImage } from './base-image.ts'
 
 export interface CloudRelease {

@@ -1,8 +1,8 @@
 // (Campaign.) All default services on nodes with no route out. Only node1 has the stick's packed
 // files, where the installer leaves them; test/lab/vm/year.test.ts runs the installer itself.
 import assert from 'node:assert/strict'
-import { packParts } from '../../images/pack.ts'
 import { copyPacked, PACKED, packedFile } from '../../lab/packed.ts'
+import { packParts } from '../../tooling/pack.ts'
 import { labSuite } from '../harness.ts'
 import { Cluster } from './cluster.ts'
 import { Environments } from './environments.ts'

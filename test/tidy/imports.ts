@@ -46,6 +46,28 @@ export function layers(files: readonly SourceFile[]): Finding[] {
   })
 }
 
+/** The folders that each of these may not import. */
+const BUILD_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  lab: ['images'],
+  images: ['lab'],
+  tooling: ['lab', 'images'],
+}
+
+/** lab/ and images/ do not import each other, and tooling/, which they share, imports neither. */
+export function buildFolders(files: readonly SourceFile[]): Finding[] {
+  const topOf = (path: string): string => path.split('/')[0] ?? ''
+  return files.filter(isTypeScript).flatMap((file) => {
+    const { path } = file
+    const forbidden = BUILD_FOLDERS[topOf(path)]
+    if (forbidden === undefined) return []
+    return parseFile(file).imports.flatMap(({ specifier, line }) => {
+      const target = resolveImport(path, specifier)
+      if (target === undefined || !forbidden.includes(topOf(target))) return []
+      return [{ path, line, message: `imports ${target}; shared code belongs in tooling/` }]
+    })
+  })
+}
+
 /** These are also a layer, a key of the configuration and a folder: only use as a role counts. */
 const ORDINARY_WORDS = ['shared', 'users', 'tools', 'backup', 'system', 'nvidia']
 

@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { CACHE } from '../../../images/step.ts'
 import { $ } from '../../../tooling/command.ts'
 import { ensureKeyring } from '../../../tooling/keyring.ts'
 import { mirrorFor } from '../../../tooling/mirror.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
+import { CACHE } from '../../../tooling/step.ts'
 import { device } from './machine.ts'
 import type { Workshop } from './workshop.ts'
 

@@ -5,7 +5,7 @@ import { appendFileSync, copyFileSync, existsSync, mkdirSync, writeFileSync } fr
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { accelerator, processor } from '../../../images/packer.ts'
-import { CACHE } from '../../../images/step.ts'
+import { CACHE } from '../../../tooling/step.ts'
 import { setStallLimit, until } from '../wait.ts'
 
 /** Only ends a test that hangs: without KVM on a busy machine, a boot takes many minutes. */

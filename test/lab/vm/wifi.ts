@@ -1,10 +1,10 @@
 // A wireless network for one guest: mac80211_hwsim and hostapd run inside it (see access-point).
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { CACHE } from '../../../images/step.ts'
 import { $ } from '../../../tooling/command.ts'
 import { ensureKeyring } from '../../../tooling/keyring.ts'
 import { mirrorFor } from '../../../tooling/mirror.ts'
+import { CACHE } from '../../../tooling/step.ts'
 import { device } from './machine.ts'
 import type { Workshop } from './workshop.ts'
 

@@ -1,7 +1,6 @@
-// Packs what the services would download, as their offline.yml lists it, beside the image.
+// Packs what the services would download, as their offline.yml lists it.
 import { createHash } from 'node:crypto'
 import {
-  copyFileSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -13,17 +12,12 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { load } from 'js-yaml'
-import {
-  indexFileOf,
-  type PackedIndex,
-  type Part,
-  readIndex,
-} from '../agent/src/cli/image/packed.ts'
+import type { Part } from '../agent/src/cli/image/packed.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { $ } from '../tooling/command.ts'
-import { ROOT } from '../tooling/paths.ts'
-import { ensurePrograms } from '../tooling/programs.ts'
-import { CACHE, run, say, writeSums } from './step.ts'
+import { $ } from './command.ts'
+import { ROOT } from './paths.ts'
+import { ensurePrograms } from './programs.ts'
+import { CACHE, run, say } from './step.ts'
 
 /** An entry of offline.yml. Without a recipe or a program, it cannot be packed. */
 interface Wanted {
@@ -55,11 +49,6 @@ export function builderDigest(folder = join(BUILDER, 'controller')): string {
     }
   }
   return digest(...files)
-}
-
-export function distributionNamed(name: string): string {
-  if (['', 'k3s', 'upstream'].includes(name)) return name
-  throw new ClusterError('USAGE', `KUBERNETES=${name} is not known`, { hint: 'k3s or upstream' })
 }
 
 /** The files that `make` writes into a folder of the cache, unless that exists. */
@@ -137,22 +126,4 @@ export async function packParts(
     }
   }
   return parts
-}
-
-/** The names of the index and of the files that it lists. */
-export const packedNames = (image: string): string[] => [
-  basename(indexFileOf(image)),
-  ...(readIndex(image)?.parts.flatMap(({ files }) => files) ?? []),
-]
-
-export async function putBeside(image: string, parts: readonly Part[]): Promise<void> {
-  const folder = dirname(image)
-  for (const name of packedNames(image)) rmSync(join(folder, name), { force: true })
-  for (const file of parts.flatMap(({ files }) => files)) {
-    copyFileSync(file, join(folder, basename(file)))
-  }
-  const named = parts.map((part) => ({ ...part, files: part.files.map((file) => basename(file)) }))
-  const index: PackedIndex = { format: 1, parts: named }
-  writeFileSync(indexFileOf(image), `${JSON.stringify(index, null, 2)}\n`)
-  await writeSums(folder)
 }

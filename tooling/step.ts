@@ -1,4 +1,4 @@
-// Progress lines and long-running programs of the image and release builds.
+// Progress lines and long-running programs of the builds: image, release and packed files.
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pipeline } from 'node:stream/promises'
 import { ClusterError } from '../agent/src/shared/errors.ts'
-import { ROOT } from '../tooling/paths.ts'
+import { ROOT } from './paths.ts'
 
 export const CACHE = join(ROOT, '.cache/image')
 export const DIST = join(ROOT, 'dist')
