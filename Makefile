@@ -8,7 +8,7 @@ export NAME
 export LAB := $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup check format test test-cluster verify docs build node clean
+.PHONY: help setup check format test test-cluster verify test-release docs build node clean
 
 # help: list the targets
 help:
@@ -30,13 +30,17 @@ format: setup
 test: setup
 	@$(RUNTIME) test/run.ts $(if $(NAME),--name "$$NAME") $(FILE)
 
-# test-cluster: run the tests on nodes in Docker; select with FILE= or NAME=; LAB=up runs those of all-services on the lab of make up
+# test-cluster: run the tests on nodes in Docker; select with FILE= or NAME=; LAB=name keeps the lab for the next try, and LAB=up uses that of make up
 test-cluster: setup
 	@$(RUNTIME) test/run.ts --lab $(if $(NAME),--name "$$NAME") $(FILE)
 
-# verify: run check, test and test-cluster, and count the long tests that are due
+# verify: run check, test and test-cluster, and print their times
 verify: setup
 	@$(RUNTIME) test/verify.ts
+
+# test-release: run the release gate on this commit, or resume it; STAGE='upgrade use faults recovery labs stick' runs only those
+test-release: setup
+	@$(RUNTIME) test/release.ts $(STAGE)
 
 # docs: regenerate the reference pages in docs/reference
 docs: setup

@@ -12,7 +12,6 @@ import { $ } from '../tooling/command.ts'
 import type { NodeDescription } from './node.ts'
 import { type Lab, ROOT } from './site.ts'
 
-const MAIN = join(ROOT, 'agent/src/bin/cli.ts')
 const SEED = '/etc/cluster-os/seed.yml'
 const JOINED = '/var/lib/cluster-os/identity/cluster'
 
@@ -45,9 +44,14 @@ export async function newerPackage(deb: string, folder: string): Promise<string>
 export class Operator {
   readonly #home: string
   readonly #password: string
+  readonly #main: string
 
-  /** `services`: what a new cluster has on, as `cluster init --services` takes it. */
-  constructor(lab: Lab, name = 'operator', services = 'none') {
+  /**
+   * `services`: what a new cluster has on, as `cluster init --services` takes it. `checkout` has the
+   * command that the operator runs.
+   */
+  constructor(lab: Lab, name = 'operator', services = 'none', checkout = ROOT) {
+    this.#main = join(checkout, 'agent/src/bin/cli.ts')
     this.#home = join(lab.folder, name)
     this.#password = join(this.#home, 'password')
     if (existsSync(this.#password)) return
@@ -109,7 +113,7 @@ export class Operator {
   }
 
   #call(args: readonly string[], signing = ['--password-file', this.#password]): string {
-    const words = [MAIN, ...args, ...signing]
+    const words = [this.#main, ...args, ...signing]
     const ended = spawnSync(process.execPath, words, {
       encoding: 'utf8',
       env: { ...process.env, HOME: this.#home },

@@ -11,7 +11,7 @@ import {
   LABEL_RUN,
   type Lab,
   PROJECT,
-  removeStaleFolders,
+  removeRunFolders,
 } from './site.ts'
 
 const START_LIMIT_SECONDS = 90
@@ -65,20 +65,25 @@ export async function removeContainers(names: readonly string[]): Promise<void> 
   if (names.length > 0) await $`docker rm -f -v ${names}`
 }
 
-/** Removes what dead runs of this checkout have left: containers, networks, folders. */
-export async function removeStale(): Promise<string[]> {
-  const containers = (await listContainers()).filter((container) => !isLiveRun(container.run))
-  await removeContainers(containers.map((container) => container.name))
+/** Removes what dead runs of this checkout have left. Returns the containers' names. */
+export function removeStale(): Promise<string[]> {
+  return removeRuns((run) => !isLiveRun(run))
+}
+
+/** Removes the containers, networks and folders of the chosen runs. Returns the containers' names. */
+export async function removeRuns(isChosen: (run: string) => boolean): Promise<string[]> {
+  const names = (await listContainers()).filter(({ run }) => isChosen(run)).map(({ name }) => name)
+  await removeContainers(names)
   const filter = `label=${LABEL_PROJECT}=${PROJECT}`
   const format = `{{.Name}}\t{{.Label "${LABEL_RUN}"}}`
-  const networks = await $`docker network ls --filter ${filter} --format ${format}`
-  const stale = linesOf(networks.stdout)
+  const listed = await $`docker network ls --filter ${filter} --format ${format}`
+  const networks = linesOf(listed.stdout)
     .map((line) => line.split('\t'))
-    .filter(([, run = '']) => !isLiveRun(run))
+    .filter(([, run = '']) => isChosen(run))
     .map(([name = '']) => name)
-  if (stale.length > 0) await $({ nothrow: true })`docker network rm ${stale}`
-  removeStaleFolders()
-  return containers.map((container) => container.name)
+  if (networks.length > 0) await $({ nothrow: true })`docker network rm ${networks}`
+  removeRunFolders(isChosen)
+  return names
 }
 
 function linesOf(text: string): string[] {

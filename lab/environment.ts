@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { $ } from '../tooling/command.ts'
 import { say } from '../tooling/say.ts'
 import type { NodeDescription } from './node.ts'
-import { copyPacked, packedFile, packedFor } from './packed.ts'
+import { packedForLab } from './packed.ts'
 import { ROOT } from './site.ts'
 
 export const LAB_ENVIRONMENT = 'demo'
@@ -34,21 +34,16 @@ export async function resolveInPods(nodes: readonly NodeDescription[]): Promise<
   for (const { container } of nodes) await $`docker exec ${container} sh -c ${script} sh ${servers}`
 }
 
-/** Call it before the agents start. False where this machine cannot pack, as without root. */
-export async function putEnvironments(
-  nodes: readonly NodeDescription[],
-  services: readonly string[],
-): Promise<boolean> {
-  say('preparing the packed environments, which takes minutes unless they are in .cache')
-  let files: string[]
+/** None where this machine cannot pack, as without root. */
+export async function tryPacking(services: readonly string[]): Promise<string[]> {
+  if (!services.includes('environments')) return []
+  say('preparing the packed environments, which takes minutes unless they are cached')
   try {
-    files = [...(await packedFor(services)), await packedFile(LAB_ENVIRONMENT)]
+    return await packedForLab(services)
   } catch (error) {
     say(`warning: the nodes will build the environments, as packing failed: ${String(error)}`)
-    return false
+    return []
   }
-  await Promise.all(nodes.map((node) => copyPacked(node, files)))
-  return true
 }
 
 /** Unless the cluster has it. `signing`: the flags for the operator's key. */

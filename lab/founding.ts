@@ -1,7 +1,6 @@
 // The first configuration of a new lab. An agent accepts a document only once the mesh is up, when
 // its roles have already started. So each node starts with it in its state, and the signature
 // follows.
-import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -26,6 +25,13 @@ const SIGNED_FILE = '/root/founding.yml'
 const GATE_OPEN_WITHIN_MS = 60_000
 const RETRY_MS = 1000
 
+export interface FirstUsers {
+  /** Of the lab's user. */
+  readonly password: string
+  /** Further users, who have no password. */
+  readonly others?: readonly string[]
+}
+
 interface Founding {
   /** Of the lab's user. */
   readonly password: string
@@ -40,14 +46,18 @@ export function signFounding(
   operator: Operator,
   seedText: string,
   services: readonly string[],
+  { password, others = [] }: FirstUsers,
 ): Founding {
   const seed = parseSeed(seedText, 'the seed')
-  const password = randomBytes(8).toString('hex')
   const sealed = sealValue(
     hashPassword(password, 'sha512', { rounds: 5000 }, randomFraction),
     seed.discoverySecret,
   )
-  const users = `users:\n  ${LAB_USER}: {uid: ${uidFor(LAB_USER)}, password: "${sealed}"}\n`
+  const users = [
+    'users:\n',
+    `  ${LAB_USER}: {uid: ${uidFor(LAB_USER)}, password: "${sealed}"}\n`,
+    ...others.map((name) => `  ${name}: {uid: ${uidFor(name)}}\n`),
+  ].join('')
   // The keys, and so the seed's services, may be those of an earlier lab.
   const text = withSwitched(users, seed.services ?? [], services)
   const file = String(operator.config(text, 0))

@@ -20,7 +20,7 @@ up: setup
 	$(if $(filter command line,$(origin NODE)),$(error NODE chooses one node of those that run; how many there are: make up NODES=$(NODE)))
 	@$(LAB_COMMAND) up "$(NODES)" $(LAB_BASE) $(BY) $(SERVICES)
 
-# down: remove the lab's nodes
+# down: remove the lab's nodes; LAB=name those that a test has kept
 down: setup
 	@$(LAB_COMMAND) down
 

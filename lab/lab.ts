@@ -10,13 +10,12 @@ import { join, relative } from 'node:path'
 import { ProcessOutput } from 'zx/core'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { say } from '../tooling/say.ts'
-import { type Container, listContainers, removeContainers, removeStale } from './containers.ts'
+import { type Container, listContainers, removeRuns, removeStale } from './containers.ts'
 import { daemonAnswers } from './daemon.ts'
 import { DEFAULT_BASE } from './image.ts'
-import { removeNetwork } from './network.ts'
 import { runLogged } from './screenful.ts'
 import { servicesOf } from './services.ts'
-import { makeLab, ROOT, RUN_UP } from './site.ts'
+import { type Lab, labNamed, makeLab, ROOT, RUN_UP } from './site.ts'
 import { up } from './up.ts'
 
 const LOG_LINES = 100
@@ -49,15 +48,20 @@ async function upBriefly(args: readonly string[]): Promise<number> {
   return exitCode
 }
 
+/** The lab of `make up`, or the one that a test has kept under LAB=NAME. */
+function chosenLab(): Lab {
+  const name = process.env['LAB'] || RUN_UP
+  if (!name.includes('/')) return labNamed(name)
+  throw new ClusterError('USAGE', `LAB=${name} is another checkout`, { hint: 'run make there' })
+}
+
 async function down(): Promise<number> {
-  const lab = makeLab(RUN_UP)
+  const lab = chosenLab()
   if (!(await daemonAnswers())) {
     throw new ClusterError('LAB', 'no docker daemon answers', { hint: 'then no node runs either' })
   }
   await removeStale()
-  const mine = (await listContainers()).filter((container) => container.run === RUN_UP)
-  await removeContainers(mine.map((container) => container.name))
-  await removeNetwork(lab.name)
+  const mine = await removeRuns((run) => run === lab.run)
   rmSync(`${lab.folder}/nodes`, { recursive: true, force: true })
   rmSync(lab.inventory, { force: true })
   rmSync(lab.knownHosts, { force: true })
@@ -84,7 +88,8 @@ async function logs(node: string | undefined): Promise<number> {
 
 /** All where none is named. */
 async function nodesNamed(node: string | undefined): Promise<readonly Container[]> {
-  const mine = (await listContainers()).filter((container) => container.run === RUN_UP)
+  const { run } = chosenLab()
+  const mine = (await listContainers()).filter((container) => container.run === run)
   const wanted = mine.filter(({ name }) => node === undefined || name.endsWith(`-node${node}`))
   if (wanted.length === 0) throw new ClusterError('LAB', 'no such node runs', { hint: 'make up' })
   return wanted.toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -2,7 +2,8 @@
 // its own.
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { ClusterError } from '../agent/src/shared/errors.ts'
 import { ROOT } from '../tooling/paths.ts'
 
 export { ROOT }
@@ -20,6 +21,9 @@ export const LABEL_OPTIONS = 'cluster-os.options'
 
 /** The run of `make up`: it stays when its process ends. */
 export const RUN_UP = 'up'
+
+/** The runs of tests under LAB=NAME stay too. */
+const KEPT = 'kept-'
 
 const RUNS = join(ROOT, '.cache/lab/runs')
 
@@ -47,6 +51,18 @@ export function makeLab(run: string, sequence = 0, checkout = ROOT): Lab {
   }
 }
 
+export const isKept = (run: string): boolean => run.startsWith(KEPT)
+
+/** The lab that LAB= names: `up`, the path of another checkout for its `up`, or a kept lab's name. */
+export function labNamed(name: string): Lab {
+  if (name === RUN_UP) return makeLab(RUN_UP)
+  if (name.includes('/')) return makeLab(RUN_UP, 0, resolve(name))
+  if (/^[a-z][a-z0-9]{0,19}$/.test(name)) return makeLab(`${KEPT}${name}`, 1)
+  throw new ClusterError('USAGE', `LAB=${name} is not a valid name`, {
+    hint: 'use up to 20 lowercase letters and digits, beginning with a letter',
+  })
+}
+
 /** The 22nd field of /proc/PID/stat; with the pid it names one process for ever. */
 function startTime(pid: number): string | undefined {
   try {
@@ -66,7 +82,7 @@ export function currentRun(): string {
 }
 
 export function isLiveRun(run: string): boolean {
-  if (run === RUN_UP) return true
+  if (run === RUN_UP || isKept(run)) return true
   const [pid, started] = run.split('.')
   return started !== undefined && startTime(Number(pid)) === started
 }
@@ -76,9 +92,9 @@ export function removeFolder(lab: Lab): void {
   rmSync(lab.folder, { recursive: true, force: true })
 }
 
-/** Removes the folders of runs that are dead. */
-export function removeStaleFolders(): void {
+/** Removes the folders of the chosen runs of tests. */
+export function removeRunFolders(isChosen: (run: string) => boolean): void {
   for (const run of existsSync(RUNS) ? readdirSync(RUNS) : []) {
-    if (!isLiveRun(run)) rmSync(join(RUNS, run), { recursive: true, force: true })
+    if (isChosen(run)) rmSync(join(RUNS, run), { recursive: true, force: true })
   }
 }

@@ -2,6 +2,7 @@
 // second run changes nothing, and a larger or smaller N grows or shrinks what is there.
 
 import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { $ } from '../tooling/command.ts'
@@ -15,7 +16,6 @@ import {
   nodesWithout,
   nonMembers,
   Operator,
-  putSeed,
 } from './agents.ts'
 import {
   awaitRunning,
@@ -25,14 +25,10 @@ import {
   removeStale,
   startNew,
 } from './containers.ts'
-import { ensureDaemon } from './daemon.ts'
-import {
-  addLabEnvironment,
-  putEnvironments,
-  resolveInPods,
-  trustLikeThisMachine,
-} from './environment.ts'
-import { completeFounding, putFounding, signFounding } from './founding.ts'
+import { createCluster, joinNodes, newSeed, shareNetworkSettings } from './create.ts'
+import { daemonAnswers, ensureDaemon } from './daemon.ts'
+import { addLabEnvironment, tryPacking } from './environment.ts'
+import { completeFounding } from './founding.ts'
 import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from './image.ts'
 import { writeInventory } from './inventory.ts'
 import { ensureClientKey, hasIdentity, removeIdentity, writeKnownHosts } from './keys.ts'
@@ -70,6 +66,9 @@ export async function up(
     })
   }
   const lab = makeLab(RUN_UP)
+  // Packing takes longest, and runs beside all that comes before the agents' start.
+  const isFirst = !(await daemonAnswers()) || (await present()).length === 0
+  const packing = isFirst ? tryPacking(services) : undefined
   await ensureDaemon()
   const count = nodeCount ?? ((await present()).length || FIRST_NODES)
   // Nodes keep their image: on the plain one the roles install their packages themselves.
@@ -86,7 +85,7 @@ export async function up(
   writeKnownHosts(lab, nodes)
   writeInventory(lab, nodes)
   say(`${count} nodes run, the inventory is ${join('.cache/lab', 'inventory.yml')}`)
-  const code = by === 'agent' ? await runByAgent(lab, nodes, services) : runSite(lab)
+  const code = by === 'agent' ? await runByAgent(lab, nodes, services, packing) : runSite(lab)
   if (code !== 0 || services.length > 0) return code
   const { lines, isComplete } = await pingAll(nodes)
   console.log(`\n${lines.join('\n')}`)
@@ -136,27 +135,24 @@ async function runByAgent(
   lab: Lab,
   nodes: readonly NodeDescription[],
   services: readonly string[],
+  packing: Promise<string[]> | undefined,
 ): Promise<number> {
   const deb = await ensurePackage()
   const operator = new Operator(lab, 'operator', services.join() || 'none')
   const lacking = await nodesWithout(deb, nodes)
   const joining = await nonMembers(lacking)
   const isNew = joining.length === nodes.length
-  const hasEnvironments = services.includes('environments')
-  if (hasEnvironments) await trustLikeThisMachine(lacking)
-  await resolveInPods(lacking)
-  const isPacked = isNew && hasEnvironments && (await putEnvironments(nodes, services))
-  if (lacking.length > 0) {
+  const packed = isNew ? await (packing ?? tryPacking(services)) : []
+  if (lacking.length > 0)
     say(`installing the agent on ${lacking.map(({ name }) => name).join(', ')}`)
-    // What was made for nodes that are gone has its name for good.
-    const seed = operator.seed(`up-${Date.now()}`)
-    if (isNew && services.includes('users')) {
-      await putFounding(nodes, signFounding(lab, operator, seed, services))
-    }
-    // Seeds last, as machines are switched on with their package: else the first agents make a
-    // mesh of two while the others unpack on the same processors, and must make it again.
-    await Promise.all(lacking.map(({ container }) => installAgent(container, deb, undefined, true)))
-    await Promise.all(joining.map(({ container }) => putSeed(container, seed)))
+  if (isNew) {
+    const users = { password: randomBytes(8).toString('hex') }
+    await createCluster(nodes, { lab, operator, services, deb, packed, users })
+  } else if (lacking.length > 0) {
+    await shareNetworkSettings(lacking)
+    const members = lacking.filter((node) => !joining.includes(node))
+    await Promise.all(members.map(({ container }) => installAgent(container, deb, undefined, true)))
+    await joinNodes(joining, deb, newSeed(operator))
   }
   const meshedMs = await awaitCluster(nodes)
   if (lacking.length > 0) await printTimes(nodes, meshedMs)
@@ -165,7 +161,9 @@ async function runByAgent(
   await completeFounding(first)
   const password = await operator.moveTo(first.container)
   await configureServices(first, services, password)
-  if (hasEnvironments && !isPacked) await addLabEnvironment(nodes, password)
+  if (services.includes('environments') && packed.length === 0) {
+    await addLabEnvironment(nodes, password)
+  }
   const setUp = await setUpRemote(lab, first)
   if (services.length > 0) return runSelftest(first, services, nodes.length, setUp)
   say(`to operate the cluster from this machine: ${setUp}; cluster-os status`)

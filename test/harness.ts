@@ -62,18 +62,16 @@ const labFailureHooks: ((test: string) => Promise<void>)[] = []
 
 /** A suite of unit tests; its name mirrors the source: `suite('yaml/parse')`. */
 export function suite(name: string, options: WholeSuiteOptions = {}): Suite {
-  return makeSuite(name, { timeoutMs: DEFAULT_TIMEOUT_MS, ...options }, async () => {})
+  return makeSuite(name, { timeoutMs: DEFAULT_TIMEOUT_MS, ...options })
 }
 
-/** A suite that needs nodes. */
+/** A suite that needs nodes. It stops at its first failure, as later tests would wait in vain. */
 export function labSuite(name: string, options: WholeSuiteOptions = {}): Suite {
   const timeoutMs = options.timeoutMs ?? LAB_TIMEOUT_MS
-  return makeSuite(name, { ...options, timeoutMs }, async (test) => {
-    for (const hook of labFailureHooks) await hook(test)
-  })
+  return makeSuite(name, { ...options, timeoutMs, isLab: true })
 }
 
-/** Called with the test's name after each failure in a lab suite, for instance to print journals. */
+/** Called with the test's name after a failure in a lab suite, for instance to print journals. */
 export function onLabFailure(hook: (test: string) => Promise<void>): void {
   labFailureHooks.push(hook)
 }
@@ -87,13 +85,13 @@ interface Hooks {
 
 function makeSuite(
   name: string,
-  options: WholeSuiteOptions & { timeoutMs: number },
-  onFailure: (test: string) => Promise<void>,
+  options: WholeSuiteOptions & { timeoutMs: number; isLab?: boolean },
 ): Suite {
   const inner = uvuSuite(name)
   const hooks: Hooks = { before: [], after: [], beforeEach: [], afterEach: [] }
   let prepared: Promise<void> | undefined
   let pending = 0
+  let isStopped = false
   unrun.add(name)
 
   const runTest = async (test: string, body: Body, timeoutMs: number): Promise<void> => {
@@ -110,9 +108,11 @@ function makeSuite(
       await attempt(() => inOrder(hooks.afterEach, (hook) => bounded(hook, 'after.each')))
     }
     // Journals are of use only while the nodes live, hence before `after` takes them down.
-    if (errors.length > 0) await attempt(() => onFailure(test))
+    isStopped = options.isLab === true && errors.length > 0
+    if (isStopped) for (const hook of labFailureHooks) await attempt(() => hook(test))
     pending--
-    if (pending === 0) await attempt(() => inOrder(hooks.after, (hook) => bounded(hook, 'after')))
+    if (pending === 0 || isStopped)
+      await attempt(() => inOrder(hooks.after, (hook) => bounded(hook, 'after')))
     if (errors.length > 0) throw joined(errors)
   }
 
@@ -122,6 +122,7 @@ function makeSuite(
     pending++
     running++
     inner(test, async () => {
+      if (isStopped) return skipAfterFailure(name, test)
       const started = performance.now()
       report({ event: 'start', suite: name, name: test })
       const error = await runTest(test, body, own.timeoutMs ?? options.timeoutMs).then(
@@ -184,6 +185,12 @@ function finishTest(suiteName: string, name: string, ms: number, error: Error | 
   const text = error === undefined ? {} : { error: errorText(error) }
   report({ event: 'end', suite: suiteName, name, ms: Math.round(ms), ...text })
   if (error !== undefined) failures.push(name)
+  running--
+  if (running === 0) finishFile()
+}
+
+function skipAfterFailure(suiteName: string, name: string): void {
+  report({ event: 'skip', suite: suiteName, name, reason: 'an earlier test failed' })
   running--
   if (running === 0) finishFile()
 }

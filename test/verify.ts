@@ -1,44 +1,16 @@
-// Everything that has to hold, in order of cost: the checks, the tests, the tests on real nodes.
-// All parts run, whatever fails; the last line is the total, `N passed, N failed`.
-import { spawn } from 'node:child_process'
-import { resolve } from 'node:path'
-import { orWarn, readDue } from './ledger/ledger.ts'
+// `make verify`: the checks, the unit tests, and the tests on real nodes. All parts run, whatever
+// fails. The last line is the total, `N passed, N failed`.
+import { labTests, part, prepareLabs, runScript, unitTests } from './runner/parts.ts'
+import { summarize } from './runner/summary.ts'
 
-const root = resolve(import.meta.dirname, '..')
-
-const PARTS: [name: string, args: string[]][] = [
-  ['check', ['test/check.ts']],
-  ['test', ['test/run.ts']],
-  ['test-cluster', ['test/run.ts', '--lab']],
-]
-
-/** Runs one part with its output shown as it comes, and returns its last line's numbers. */
-async function runPart(args: string[]): Promise<{ passed: number; failed: number }> {
-  const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] })
-  let text = ''
-  child.stdout.setEncoding('utf8')
-  child.stdout.on('data', (chunk: string) => {
-    process.stdout.write(chunk)
-    text += chunk
-  })
-  const { promise, resolve: settle } = Promise.withResolvers<number | null>()
-  child.on('close', settle)
-  const code = await promise
-  const total = /^(\d+) passed, (\d+) failed$/.exec(text.trimEnd().split('\n').at(-1) ?? '')
-  const passed = Number(total?.[1] ?? 0)
-  const failed = Number(total?.[2] ?? 0)
-  // A part that ends red without a failed count must not vanish in the sum.
-  return { passed, failed: code === 0 ? failed : Math.max(failed, 1) }
-}
-
-let passed = 0
-let failed = 0
-for (const [name, args] of PARTS) {
-  console.log(`== ${name}`)
-  const part = await runPart(args)
-  passed += part.passed
-  failed += part.failed
-}
-orWarn(() => console.log(`${readDue(root).summary}: make ledger, make campaign FOR=60m`))
-console.log(`${passed} passed, ${failed} failed`)
+// Without caches this takes minutes, much of them waiting for downloads. Tests write to dist/ too,
+// so the package is built after them.
+const downloads = prepareLabs('--without-package')
+const { text, failed } = summarize([
+  await part('checks', async () => [await runScript('test/check.ts', [], 1)]),
+  await unitTests(),
+  await part('lab images and environments', async () => [await downloads, await prepareLabs()]),
+  ...(await labTests()),
+])
+console.log(text)
 process.exitCode = failed === 0 ? 0 : 1

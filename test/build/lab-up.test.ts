@@ -27,7 +27,10 @@ test('each lab of the same keys starts with a signed version 1 that has its user
   const seed = operator.seed('first')
   const { clusterId, discoverySecret } = parseSeed(seed, 'seed')
   for (const services of [['users', 'slurm'], ['users']]) {
-    const { file, state } = signFounding(lab, operator, seed, services)
+    const { file, state } = signFounding(lab, operator, seed, services, {
+      password: 'secret',
+      others: ['other'],
+    })
     writeFileSync(join(folder, 'desired'), state)
     const [stored] = storedDocuments(folder, nodeIdOf(clusterId))
     const { signed, document } = readSigned(file, 'file')
@@ -35,8 +38,9 @@ test('each lab of the same keys starts with a signed version 1 that has its user
       [stored?.version, stored?.digest, stored?.text],
       [1, signed?.body.document, document],
     )
-    const { users: [user] = [], roles } = parseDesired(document, 'file')
+    const { users: [user, other] = [], roles } = parseDesired(document, 'file')
     assert.equal(user?.name, 'demo')
+    assert.deepEqual([other?.name, other?.password], ['other', undefined])
     assert.match(openValue(user.password ?? '', discoverySecret) ?? '', /^\$6\$/)
     assert.equal(roles.get('slurm')?.isOff === true, !services.includes('slurm'))
   }

@@ -1,5 +1,5 @@
 // Goal: the tarball holds the bundle and no sources, and the lock file suits other platforms. An
-// installation in a clean container is in test/lab/operate.
+// installation in a clean container is in test/lab/release/operate.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -97,6 +97,14 @@ test('campaign-only tests are counted, and run only in a campaign', () => {
   assert.match(campaign.stdout, /\n3 passed, 0 failed\n$/)
 })
 
+test('a lab suite stops at its first failure, saves the journals, and then removes its nodes', () => {
+  const { output, last } = runPlanted('@lab-fails.test.ts')
+  assert.match(output, /journals of the second\n[^]*nodes removed\n/)
+  assert.match(output, /^not run: planted: the third \(an earlier test failed\)$/m)
+  assert.doesNotMatch(output, /the third has run/)
+  assert.equal(last, '1 passed, 1 failed')
+})
+
 test('a path that is not there is red', () => {
   assert.notEqual(runPlanted('@missing.test.ts').code, 0)
 })

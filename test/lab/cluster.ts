@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict'
 import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
 import type { ServiceStatus } from '../../agent/src/cluster/rollout/summary.ts'
-import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
+import { ensurePackage, Operator } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { DEFAULT_BASE, SERVICES_BASE } from '../../lab/image.ts'
 import { askOn, put, rolesOn } from './agents.ts'
 import { Desired } from './desired.ts'
@@ -51,16 +52,14 @@ export class Cluster {
   }
 
   async join(...nodes: readonly TestNode[]): Promise<void> {
-    await Promise.all(
-      nodes.map((node) => installAgent(node.container, this.#deb, this.#seed, true)),
-    )
+    await joinNodes(nodes, this.#deb, this.#seed)
     this.up.push(...nodes)
   }
 
   /** With a seed that lets them neither vote nor lead. */
   async joinAsWorkers(...nodes: readonly TestNode[]): Promise<void> {
     const seed = (this.#workerSeed ??= this.desired.operator.seed('workers', ['--no-coordinate']))
-    await Promise.all(nodes.map((node) => installAgent(node.container, this.#deb, seed, true)))
+    await joinNodes(nodes, this.#deb, seed)
     this.up.push(...nodes)
   }
 

@@ -6,7 +6,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
-import { ensurePackage, installAgent, lastStartMs, newerPackage } from '../../lab/agents.ts'
+import { ensurePackage, lastStartMs, newerPackage } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { awaitPings } from '../../lab/pings.ts'
 import { labSuite } from '../harness.ts'
 import { quantile } from '../quantile.ts'
@@ -59,7 +60,7 @@ test.before(async () => {
   lab = await startNodes(NODES)
   desired = new Desired(lab)
   const text = desired.operator.seed('nodes')
-  await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, text, true)))
+  await joinNodes(lab.nodes, deb, text)
   await awaitPings(lab.nodes, DEADLINE_MS)
   const meshedMs = Date.now()
   figures.add({ meshSeconds: (meshedMs - (await lastStartMs(lab.nodes))) / 1000, through: 0 })

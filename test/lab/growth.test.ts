@@ -2,7 +2,8 @@
 // throughout. Method: COUNT systemd nodes with the real package; after each join or leave, the
 // members run the steps of a role. The node that leaves is always one that decides.
 import assert from 'node:assert/strict'
-import { ensurePackage, installAgent } from '../../lab/agents.ts'
+import { ensurePackage } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { labSuite } from '../harness.ts'
 import { reportCounts } from '../tried.ts'
 import { rolesOn } from './agents.ts'
@@ -46,7 +47,7 @@ test(`from one machine to ${COUNT} and back nothing stops`, async () => {
   const seed = desired.operator.seed('nodes')
   const here: TestNode[] = []
   for (const one of lab.nodes) {
-    await installAgent(one.container, deb, seed, true)
+    await joinNodes([one], deb, seed)
     if (here.length === 0) {
       await until('it decides', async () => (await votersIn(one)).length === 1)
       bundle = await desired.push('steps', one)

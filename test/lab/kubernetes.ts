@@ -77,7 +77,7 @@ export async function untilServers(cluster: Cluster, count: number): Promise<Tes
   return serversOf(cluster)
 }
 
-/** First builds of environments take minutes. */
+/** Waits until every service is healthy. */
 export async function converge(node: TestNode): Promise<void> {
   let services: Status['services']
   const isReady = async (): Promise<boolean> => {

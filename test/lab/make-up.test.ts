@@ -15,12 +15,16 @@ const test = labSuite('lab/make-up', { campaign: true, timeoutMs: 3_600_000 })
 /** Always the same path, so that a run removes the lab that a killed run has left. */
 const COPY = join(ROOT, '.cache/make-up')
 
+/** Empty at first, so that the first `make up` packs. */
+const CACHES = join(COPY, '.cache/home')
+
 const SCREEN_LINES = 24
 
 /** It has to succeed, and `up` has to fit a screen. Gives its output. */
 async function make(...words: string[]): Promise<string> {
   // The variables of the calling make, such as FILE=, must not reach it.
-  const { MAKEFLAGS: _flags, MAKELEVEL: _level, ...env } = process.env
+  const { MAKEFLAGS: _flags, MAKELEVEL: _level, ...own } = process.env
+  const env = { ...own, XDG_CACHE_HOME: CACHES, LAB: '' }
   const { exitCode, stdout, stderr } = await launch('make', words, { cwd: COPY, env }).ended
   assert.equal(exitCode, 0, `make ${words.join(' ')}\n${stdout}\n${stderr}`)
   const output = `${stdout}${stderr}`
@@ -32,8 +36,8 @@ const log = (): string => readFileSync(join(COPY, '.cache/lab/up.log'), 'utf8')
 
 /** Each packed environment in the cache, with the time when it was written. */
 const packed = (): string[] =>
-  globSync('.cache/{image/packed,packed-environments}/*/*.env', { cwd: COPY })
-    .map((file) => `${file} ${statSync(join(COPY, file)).mtimeMs}`)
+  globSync('cluster-os-build/*/*.env', { cwd: CACHES })
+    .map((file) => `${file} ${statSync(join(CACHES, file)).mtimeMs}`)
     .toSorted()
 
 /** Each node has had the user since its agent started, and has built no environment. */
@@ -94,7 +98,7 @@ test('make logs prints a journal, and make down removes the nodes', async () => 
 
 test('make up after make down reuses the packed environments', async () => {
   const before = packed()
-  assert.match(before.join('\n'), /role\.jupyter\.env [^]*demo\.env /)
+  for (const name of [/role\.jupyter\.env /, /demo\.env /]) assert.match(before.join('\n'), name)
   assert.match(await make('up'), /^ok +environments +demo is installed on 3 nodes/m)
   assert.deepEqual(packed(), before)
   await assertFounded()

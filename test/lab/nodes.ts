@@ -1,19 +1,29 @@
 // Nodes for tests: the lab's own node description, driven by testcontainers. Every call makes a lab
 // of its own (network, keys, inventory) and takes it down again; what a killed test process leaves
-// is removed by the next one.
+// is removed by the next one. Under LAB=NAME the lab stays, and replaces an earlier one of that name.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { GenericContainer, type StartedTestContainer } from 'testcontainers'
-import { awaitRunning, removeStale } from '../../lab/containers.ts'
+import { awaitRunning, removeRuns, removeStale } from '../../lab/containers.ts'
 import { ensureDaemon } from '../../lab/daemon.ts'
 import { DEFAULT_BASE, ensureImage } from '../../lab/image.ts'
 import { writeInventory } from '../../lab/inventory.ts'
 import { ensureClientKey, giveIdentity, makeIdentity, writeKnownHosts } from '../../lab/keys.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { describeNode, type NodeDescription } from '../../lab/node.ts'
-import { currentRun, type Lab, makeLab, ROOT, RUN_UP, removeFolder } from '../../lab/site.ts'
+import {
+  currentRun,
+  isKept,
+  type Lab,
+  labNamed,
+  makeLab,
+  ROOT,
+  RUN_UP,
+  removeFolder,
+} from '../../lab/site.ts'
 import { $ } from '../../tooling/command.ts'
 import { onLabFailure } from '../harness.ts'
+import { addProgressSource } from './wait.ts'
 
 // Its cleaning container comes from a registry, and the labels of a run do the same work.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true'
@@ -55,6 +65,22 @@ onLabFailure(async () => {
   for (const nodes of living) await printJournals(nodes)
 })
 
+// The agent and its units log nothing in a steady state. Without its numbers, a retry is no news.
+const AGENT_LOG =
+  "journalctl -q -o cat --since -2min -u 'cluster-os*' | sed -E 's/[0-9a-f]*[0-9][0-9a-f]*//g'"
+
+addProgressSource(async () => {
+  const logs = [...living].flat().map(async ({ name, container }) => {
+    const { stdout } = await $({ nothrow: true })`docker exec ${container} sh -c ${AGENT_LOG}`
+    return stdout.replaceAll(/^/gm, `${name}: `)
+  })
+  return (await Promise.all(logs)).join('\n')
+})
+
+/** The lab that LAB= names, if it is set. */
+const namedLab = (): Lab | undefined =>
+  process.env['LAB'] ? labNamed(process.env['LAB']) : undefined
+
 export interface Started {
   readonly nodes: readonly TestNode[]
   readonly lab: Lab
@@ -74,9 +100,14 @@ export function nodesAt({ nodes }: Started, ...positions: readonly number[]): Te
 export async function startNodes(count: number, options: NodesOptions = {}): Promise<Started> {
   await ensureDaemon()
   const image = await ensureImage(options.base ?? DEFAULT_BASE)
-  if (sequence === 0) await removeStale()
+  const named = namedLab()?.run ?? ''
+  const run = isKept(named) ? named : currentRun()
+  if (sequence === 0) {
+    await removeStale()
+    if (isKept(run)) await removeRuns((each) => each === run)
+  }
   sequence += 1
-  const lab = makeLab(currentRun(), sequence)
+  const lab = makeLab(run, sequence)
   await ensureClientKey(lab)
   const network = await ensureNetwork(lab)
   const descriptions = Array.from({ length: count }, (_, position) =>
@@ -85,6 +116,7 @@ export async function startNodes(count: number, options: NodesOptions = {}): Pro
   const containers: StartedTestContainer[] = []
   const remove = async () => {
     living.delete(nodes)
+    if (isKept(run)) return
     await Promise.all(containers.map((container) => container.stop({ timeout: 0 })))
     await removeNetwork(lab.name)
     removeFolder(lab)
@@ -110,16 +142,33 @@ export async function startNodes(count: number, options: NodesOptions = {}): Pro
   return { nodes, lab, remove }
 }
 
-/** The first nodes of the lab that `make up` has started in a checkout. They stay afterwards. */
-export async function attachNodes(count: number, checkout: string): Promise<Started> {
-  const lab = makeLab(RUN_UP, 0, checkout)
-  const found = await $({ nothrow: true })`docker exec ${lab.name}-node${count} true`
-  if (found.exitCode !== 0) throw new Error(`${checkout} has no lab of ${count} nodes: make up`)
+/** The first nodes of the lab that LAB= names, if that exists. They stay afterwards. */
+export async function attachNodes(count: number): Promise<Started | undefined> {
+  const lab = namedLab()
+  if (lab === undefined) return undefined
+  await ensureDaemon()
+  const found = await $({ nothrow: true })`docker container inspect ${lab.name}-node${count}`
+  if (found.exitCode !== 0) {
+    if (lab.run !== RUN_UP) return undefined
+    throw new Error(`LAB=${process.env['LAB']} has no lab of ${count} nodes: make up`)
+  }
   const network = await ensureNetwork(lab)
   const nodes = Array.from({ length: count }, (_, position) =>
     makeNode(describeNode(lab, network, '', position + 1)),
   )
-  return { nodes, lab, remove: () => Promise.resolve() }
+  // A failed test may have left a node off.
+  await $`docker start ${nodes.map(({ container }) => container)}`
+  living.add(nodes)
+  return { nodes, lab, remove: () => Promise.resolve(void living.delete(nodes)) }
+}
+
+/** Removes a lab even under LAB=NAME. That of `make up` is not a test's to remove. */
+export async function destroyNodes(started: Started): Promise<void> {
+  await started.remove()
+  if (!isKept(started.lab.run)) return
+  await removeRuns((run) => run === started.lab.run)
+  // The next lab takes over the name.
+  sequence = 0
 }
 
 /** The container of a node as testcontainers starts it; its identity comes before its start. */

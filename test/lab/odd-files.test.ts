@@ -5,7 +5,8 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
+import { ensurePackage, Operator } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { SERVICES_BASE } from '../../lab/image.ts'
 import { ROOT } from '../../lab/site.ts'
 import { $ } from '../../tooling/command.ts'
@@ -105,7 +106,7 @@ test('a recovery on a new machine gives the same hashes, and the sparse file sta
   await $`cp -a ${join(kept, 'operator')} ${started.lab.folder} && chmod -R go= ${started.lab.folder}/operator`
   lab.cluster = Cluster.of(started)
   const seed = new Operator(started.lab, 'operator', SERVICES).seed('new')
-  await installAgent(lab.node.container, await ensurePackage(), seed, true)
+  await joinNodes([lab.node], await ensurePackage(), seed)
   await lab.cluster.ready('mesh')
   await lab.fromOutside('backup', 'recover', recovery, '--target', 'node1:/mnt/shared/backup')
   await assertSame('odd')

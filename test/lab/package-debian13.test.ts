@@ -3,7 +3,7 @@ import { labSuite } from '../harness.ts'
 import { LAB_LIMIT_MS } from './nodes.ts'
 import { packageTests } from './package.ts'
 
-const test = labSuite('lab/package-debian13', { campaign: true, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/package-debian13', { timeoutMs: LAB_LIMIT_MS })
 
 packageTests(test, 'debian13')
 

@@ -3,7 +3,8 @@
 // with the real package, and one role of each scope.
 import assert from 'node:assert/strict'
 import type { RolesView } from '../../agent/src/cluster/node/role-view.ts'
-import { ensurePackage, installAgent } from '../../lab/agents.ts'
+import { ensurePackage } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { labSuite } from '../harness.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
@@ -21,7 +22,7 @@ test.before(async () => {
   lab = await startNodes(2)
   desired = new Desired(lab)
   const seed = desired.operator.seed('nodes')
-  await Promise.all(lab.nodes.map((one) => installAgent(one.container, deb, seed, true)))
+  await joinNodes(lab.nodes, deb, seed)
   const first = lab.nodes[0] as TestNode
   await until('there is a voter', async () => (await voterIn(first)) !== undefined)
   bundles = [await desired.push('motd', first), await desired.push('steps', first)]

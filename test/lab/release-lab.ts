@@ -2,7 +2,7 @@
 // checkout. The environments are this checkout's, as from the stick.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { installAgent } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { SERVICES_BASE } from '../../lab/image.ts'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
@@ -29,7 +29,7 @@ export async function startRelease(
   await home.signed(folder, 'cluster', 'init', '--kubernetes', 'upstream')
   await home.signed(folder, 'seed', 'create', '-o', 'seed.yml')
   const seed = readFileSync(join(home.folder, 'seed.yml'), 'utf8')
-  await Promise.all(cluster.up.map(({ container }) => installAgent(container, deb, seed, true)))
+  await joinNodes(cluster.up, deb, seed)
   await cluster.ready('mesh')
   await home.contact(folder, cluster.first)
   writeFileSync(join(home.folder, 'demo'), 'correct horse\n', { mode: 0o600 })

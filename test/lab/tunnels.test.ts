@@ -3,7 +3,8 @@
 // overlay, and what WireGuard itself says of its peers.
 import assert from 'node:assert/strict'
 import { pause, systemClock } from '../../agent/src/shared/sys/clock.ts'
-import { ensurePackage, installAgent, Operator, putSeed } from '../../lab/agents.ts'
+import { ensurePackage, Operator, putSeed } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { ensureNetwork, removeNetwork } from '../../lab/network.ts'
 import { awaitPings } from '../../lab/pings.ts'
 import { $ } from '../../tooling/command.ts'
@@ -45,8 +46,7 @@ test.after(async () => {
 const nodes = (...positions: number[]): TestNode[] => nodesAt(lab, ...positions)
 const node = (position: number): TestNode => nodes(position)[0] as TestNode
 
-const install = (all: readonly TestNode[]) =>
-  Promise.all(all.map(({ container }) => installAgent(container, deb, seed, true)))
+const install = (all: readonly TestNode[]) => joinNodes(all, deb, seed)
 
 test('nodes that have a seed only reach one another over the mesh', async () => {
   await install(nodes(1, 2, 3))

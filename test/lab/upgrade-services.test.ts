@@ -4,7 +4,8 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { ensurePackage, installAgent } from '../../lab/agents.ts'
+import { ensurePackage } from '../../lab/agents.ts'
+import { joinNodes } from '../../lab/create.ts'
 import { trustLikeThisMachine } from '../../lab/environment.ts'
 import { RELEASED_BASE } from '../../lab/image.ts'
 import { packedFor } from '../../lab/packed.ts'
@@ -19,6 +20,7 @@ import * as kubernetes from './kubernetes.ts'
 import { startNodes, type TestNode } from './nodes.ts'
 import { OperatorHome, packedBy, releasedCheckout } from './released.ts'
 import { on as runnerOn, takeTurns } from './turns.ts'
+import { contents, WRITE_ON, writeThesis } from './upgraded.ts'
 import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/upgrade-services', { campaign: true, timeoutMs: 2_400_000 })
@@ -30,10 +32,6 @@ const ENVIRONMENTS = {
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
 }
 
-/** Until it is released. It fails if its open file, or the home, goes away for a moment. */
-const WRITE_ON = `set -e; exec 3>~demo/open
-until test -e /tmp/upgraded; do date >&3; date >~demo/reopened; sleep 1; done`
-
 let cluster: Cluster
 let node: TestNode
 let home: OperatorHome
@@ -41,30 +39,6 @@ let jobs: { finished: string; running: string; queued: string; later: string }
 let token: string
 let newHub: string
 let before: Record<string, unknown>
-
-const asDemo = (script: string, on = node): Promise<string> =>
-  on.read(`runuser -l demo -c ${quoteWord(`set -e; ${script}`)}`)
-
-/** What an upgrade must leave as it is. */
-async function contents(): Promise<Record<string, unknown>> {
-  const onAll = (read: (each: TestNode) => Promise<string>) => Promise.all(cluster.up.map(read))
-  return {
-    accounts: await onAll((each) => each.read('getent passwd demo; getent shadow demo; id demo')),
-    files: await onAll((each) =>
-      asDemo('find thesis -type f | sort | xargs sha256sum; stat -c "%a %U %N" thesis/*', each),
-    ),
-    environment: await onAll((each) =>
-      asDemo('module load demo; python -c "import numpy; print(numpy.__file__)"', each),
-    ),
-    object: await node.read('kubectl get configmap kept -o jsonpath={.metadata.uid}{.data}'),
-    bricks: await node.read("gluster volume info | grep -E '^(Brick[0-9]|Volume ID)'"),
-    servers: (await kubernetes.serversOf(cluster)).map(({ name }) => name),
-    // An etcd member that was removed and added again has a new log.
-    etcd: await onAll((each) =>
-      each.read('stat -c "%i %W" /var/lib/cluster-os-kubernetes/etcd/member'),
-    ),
-  }
-}
 
 async function createReleasedCluster(): Promise<void> {
   const old = await releasedCheckout(RELEASE)
@@ -78,7 +52,7 @@ async function createReleasedCluster(): Promise<void> {
   await home.signed(old.folder, 'cluster', 'init', '--kubernetes', 'upstream')
   await home.signed(old.folder, 'seed', 'create', '-o', 'seed.yml')
   const seed = readFileSync(join(home.folder, 'seed.yml'), 'utf8')
-  await Promise.all(cluster.up.map(({ container }) => installAgent(container, old.deb, seed, true)))
+  await joinNodes(cluster.up, old.deb, seed)
   await cluster.ready('mesh')
   await home.contact(old.folder, node)
   writeFileSync(join(home.folder, 'demo'), 'correct horse\n', { mode: 0o600 })
@@ -94,8 +68,7 @@ test.before(async () => {
   await ensurePackage()
   newHub = (await packedFor(['jupyterhub'])).find((file) => file.endsWith('jupyter.env')) ?? ''
   await createReleasedCluster()
-  await asDemo(`mkdir -p thesis/data; head -c 5M /dev/urandom > thesis/data/large; ln -s data thesis/link
-    for n in $(seq 20); do echo "chapter $n" > thesis/$n.tex; done; chmod 600 thesis/1.tex`)
+  await writeThesis(node)
   const finished = await submit(node, 'true')
   await untilState(node, finished, 'COMPLETED')
   const [running, later] = [
@@ -107,7 +80,7 @@ test.before(async () => {
   jobs = { finished, running, queued, later }
   await node.read('kubectl create configmap kept --from-literal=key=value')
   token = await askHub(node)
-  before = await contents()
+  before = await contents(cluster)
 })
 
 test.after(() => cluster.started.remove())
@@ -121,7 +94,7 @@ test('upgrade keeps the user, the home, the environment and the objects, and mov
   for (const each of cluster.up) {
     assert.equal(await each.read('cluster-os version --digest'), digest.stdout.trim())
   }
-  assert.deepEqual(await contents(), before)
+  assert.deepEqual(await contents(cluster), before)
 })
 
 test('idle nodes get coherent homes at once, and status names the node whose job uses its mount', async () => {

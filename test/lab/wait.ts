@@ -41,7 +41,7 @@ export async function until(
 ): Promise<number> {
   const startMs = performance.now()
   const seen = new Set<string>()
-  let [progressMs, sampledMs] = [startMs, startMs]
+  let [stalledSamples, sampledMs] = [0, startMs]
   while (!(await condition())) {
     const nowMs = performance.now()
     if (nowMs - sampledMs >= stallMs / SAMPLES) {
@@ -49,9 +49,9 @@ export async function until(
       const known = seen.size
       for (const line of texts.join('\n').replaceAll(TIMES, '').split('\n')) seen.add(line)
       // The first sample is the baseline.
-      if (known > 0 && seen.size > known) progressMs = nowMs
+      stalledSamples = known > 0 && seen.size > known ? 0 : stalledSamples + 1
       sampledMs = nowMs
-      if (nowMs - progressMs >= stallMs) {
+      if (stalledSamples >= SAMPLES) {
         throw new Error(`no progress for ${stallMs / 1000} s: ${what}; ${texts[0]}`)
       }
     }

@@ -2,8 +2,6 @@
 // FILES sets their number. LAB=up uses the running lab of `make up`, and LAB=PATH another checkout's.
 //
 //   node test/bench/shared/bench.ts ROUNDS ROWS [--write]
-import { resolve } from 'node:path'
-import { ROOT } from '../../../lab/site.ts'
 import { put } from '../../lab/agents.ts'
 import { Cluster } from '../../lab/cluster.ts'
 import { Environments } from '../../lab/environments.ts'
@@ -37,10 +35,8 @@ git -C tree bundle create -q ${BUNDLE} --all
 tar -cf ${ARCHIVE} -C tree .
 rm -rf "$PWD"`
 
-const checkout = process.env['LAB']
-const cluster = checkout
-  ? Cluster.of(await attachNodes(3, checkout === 'up' ? ROOT : resolve(checkout)))
-  : await Cluster.start(3, 'users,shared')
+const attached = await attachNodes(3)
+const cluster = attached ? Cluster.of(attached) : await Cluster.start(3, 'users,shared')
 const { nodes } = cluster.started
 const [node] = nodes as [TestNode]
 /** By mount: the folder that it has last unpacked. */
@@ -97,13 +93,13 @@ async function measure(): Promise<void> {
   try {
     await runRows('## Small files', ROWS)
   } finally {
-    if (checkout)
+    if (attached)
       await node.read(`rm -rf ${CACHED}/${FOLDER} ${ARCHIVE} ${BUNDLE}; umount ${CACHED}`)
   }
 }
 
 try {
-  if (!checkout) {
+  if (!attached) {
     await cluster.join(...nodes)
     const operator = await Environments.on(node, cluster)
     await cluster.ready('mesh')

@@ -1,5 +1,5 @@
 // Goal: deploy and config set, unset and edit change the configuration in one step, and change
-// nothing on bad input. Method: a real agent on loopback; rollouts are in test/lab/operate.
+// nothing on bad input. Method: a real agent on loopback; rollouts are in test/lab/release/operate.
 import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'

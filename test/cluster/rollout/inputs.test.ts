@@ -1,7 +1,9 @@
 // A role's version decides whether `status` and `--wait` count it as applied.
 import assert from 'node:assert/strict'
+import { readBuiltIn } from '../../../agent/src/cluster/bundles/builtin.ts'
 import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
 import { versionOf } from '../../../agent/src/cluster/rollout/inputs.ts'
+import { ROOT } from '../../../tooling/paths.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cluster/rollout/inputs')
@@ -32,6 +34,17 @@ test('other roles, and the settings of one that is off, leave the version alone'
 
 test('without receipts, the version ignores earlier roles, as on agents of earlier releases', () => {
   assert.equal(new Set(VARIANTS.map((each) => hubVersion(each, false))).size, 1)
+})
+
+test("the built-in hub is pending after a change of the site's proxy, which its login uses", () => {
+  const service = readBuiltIn(ROOT).get('jupyterhub')?.role.service
+  assert.ok(service)
+  const work = { role: 'jupyterhub', config: 1, vars: {}, playbook: 'site.yml', service }
+  const [direct, byProxy] = ['{}', '{system_proxy: "http://proxy.example.edu"}'].map((vars) => {
+    const desired = parseDesired(`roles: {jupyterhub: {}, system: {vars: ${vars}}}`, 'test')
+    return versionOf({ ...work, scope: 'node' }, desired, 'program')
+  })
+  assert.notEqual(direct, byProxy)
 })
 
 test.run()

@@ -12,7 +12,7 @@ export const SNAPSHOT =
   '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
 
 /** Waits until the standbys have a dump in which a job has this name. */
-async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {
+export async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {
   const has = `sleep 1; tar -xzOf ${SNAPSHOT} ${DUMP} | zgrep -q ${name}`
   for (const node of standbys) await untilThere(node, has)
 }

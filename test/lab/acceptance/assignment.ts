@@ -1,4 +1,4 @@
-// (Campaign.) An assignment from its release to the marks, in browsers. The teacher is no admin.
+// An assignment from its release to the marks, in browsers. The teacher is no admin.
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { copyPacked, packedFor } from '../../../lab/packed.ts'
@@ -103,7 +103,7 @@ async function teach(lab: ServicesLab, browser: Browser): Promise<void> {
 }
 
 export function assignmentTests(test: Suite, lab: ServicesLab): void {
-  test.campaign('assignment: a new class, size and title do not restart the hub', async () => {
+  test('assignment: a new class, size and title do not restart the hub', async () => {
     const pod = await lab.node.read(HUB_POD)
     await lab.operate('user add ada --groups physics,physics-teachers')
     await put(lab.node, Buffer.from(LIST), '/root/class.csv')
@@ -114,17 +114,14 @@ export function assignmentTests(test: Suite, lab: ServicesLab): void {
     assert.equal(await lab.node.read(HUB_POD), pod)
   })
 
-  test.campaign(
-    'assignment: three students submit, one late, and read their feedback',
-    async () => {
-      const packed = await packedFor(['nbgrader'])
-      for (const node of lab.nodes) await copyPacked(node, packed)
-      await lab.operator.operated('config enable nbgrader')
-      await inBrowser((browser) => teach(lab, browser))
-    },
-  )
+  test('assignment: three students submit, one late, and read their feedback', async () => {
+    const packed = await packedFor(['nbgrader'])
+    for (const node of lab.nodes) await copyPacked(node, packed)
+    await lab.operator.operated('config enable nbgrader')
+    await inBrowser((browser) => teach(lab, browser))
+  })
 
-  test.campaign("assignment: at the course's end, the teacher's notebook stops", async () => {
+  test("assignment: at the course's end, the teacher's notebook stops", async () => {
     await lab.operate('user remove ada lise max otto sam')
     await lab.operate('config unset roles.jupyterhub.vars')
     await lab.operator.configure(['roles', 'nbgrader', 'state'], 'off')

@@ -11,16 +11,32 @@ import { lessonTests } from './lesson.ts'
 import { follow, importClass, PASSWORD, save } from './students.ts'
 
 const STUDENTS = 30
+const FEW_STUDENTS = 3
+const CHANGED_PASSWORD = 'another one'
 
 let links: string[] = []
 
+/** A small class, and a lesson. */
+export function firstLessonTests(test: Suite, lab: ServicesLab): void {
+  invitationTests(test, lab, FEW_STUDENTS)
+  lessonTests(test, lab, CHANGED_PASSWORD)
+}
+
 export function classroomTests(test: Suite, lab: ServicesLab): void {
-  test('class: one command imports thirty students', async () => {
+  invitationTests(test, lab, STUDENTS)
+  firstMinutesTests(test, lab, CHANGED_PASSWORD)
+  keyTests(test, lab)
+  refusalTests(test, lab)
+}
+
+function invitationTests(test: Suite, lab: ServicesLab, count: number): void {
+  test(`class: one command imports ${count} students`, async () => {
     await lab.operate('user add teacher --groups class,class-teachers')
-    links = await importClass(lab, STUDENTS)
-    assert.equal(new Set(links).size, STUDENTS)
-    const job = await lab.as('student.29', 'srun sh -c "id -Gn; pwd"')
-    assert.equal(job, 'student.29 class\n/shared/home/student.29')
+    links = await importClass(lab, count)
+    assert.equal(new Set(links).size, count)
+    const last = `student.${count - 1}`
+    const job = await lab.as(last, 'srun sh -c "id -Gn; pwd"')
+    assert.equal(job, `${last} class\n/shared/home/${last}`)
   })
 
   test('class: a link works once, and sets a password and a key, which the hub can change', () =>
@@ -40,7 +56,7 @@ export function classroomTests(test: Suite, lab: ServicesLab): void {
       assert.ok(await elsewhere.isVisible('#spawn_form'))
       await page.getByRole('link', { name: 'Password' }).click()
       await page.waitForURL(/password/)
-      const fresh = { password: 'another one', again: 'another one' }
+      const fresh = { password: CHANGED_PASSWORD, again: CHANGED_PASSWORD }
       await save(page, { old: 'wrong', ...fresh })
       assert.match(await page.innerText('#problem'), /current password is wrong/)
       await save(page, { old: PASSWORD, ...fresh })
@@ -53,11 +69,6 @@ export function classroomTests(test: Suite, lab: ServicesLab): void {
       const log = await lab.node.read('kubectl -n jupyter logs deployment/hub')
       assert.ok(!log.includes(links[0]?.split('#')[1] ?? ''))
     }))
-
-  lessonTests(test, lab, 'another one')
-  firstMinutesTests(test, lab, 'another one')
-  keyTests(test, lab)
-  refusalTests(test, lab)
 }
 
 function keyTests(test: Suite, lab: ServicesLab): void {
@@ -75,7 +86,7 @@ function keyTests(test: Suite, lab: ServicesLab): void {
       const key = await lab.node.read('cat /root/own.pub')
       const fingerprint = await lab.node.read("ssh-keygen -lf /root/own.pub | cut -d' ' -f2")
       await lab.as('student.0', `mkdir -pm 700 .ssh; echo ${key} >> .ssh/authorized_keys`)
-      const page = await logIn(browser, links[0] ?? '', 'student.0', 'another one')
+      const page = await logIn(browser, links[0] ?? '', 'student.0', CHANGED_PASSWORD)
       await page.getByRole('link', { name: 'SSH keys' }).click()
       for (const hasText of ['saved in the hub', 'authorized_keys']) {
         const row = page.locator('#keys li', { hasText: fingerprint }).filter({ hasText })
@@ -85,7 +96,7 @@ function keyTests(test: Suite, lab: ServicesLab): void {
       await page.getByText('You have no SSH key').waitFor()
       const ssh = 'ssh -i /root/own -o BatchMode=yes student.0@node3 true 2>&1'
       await untilThere(lab.node, `case $(${ssh}) in *denied*) ;; *) false ;; esac`)
-      await untilPassword(lab.nodes, 'student.0', 'another one')
+      await untilPassword(lab.nodes, 'student.0', CHANGED_PASSWORD)
     }))
 }
 

@@ -1,4 +1,4 @@
-// (Campaign.) The hub with a site's settings: sizes, limits, idle time, subdomains and its own login.
+// The hub with a site's settings: sizes, limits, idle time, subdomains and its own login.
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
@@ -77,6 +77,13 @@ async function signInByProxy(lab: ServicesLab): Promise<void> {
   await node.read(`curl -fsk ${lab.hubUrl}/hub/health`)
 }
 
+export function hubProxyTests(test: Suite, lab: ServicesLab): void {
+  test("settings: the site's login uses the site's proxy and authority", async () => {
+    await signInByProxy(lab)
+    await lab.operator.operated("config set roles.jupyterhub '{}'")
+  })
+}
+
 export function hubSettingTests(test: Suite, lab: ServicesLab): void {
   test.campaign(
     "settings: the site's login opens the account with that address, and no other",
@@ -104,10 +111,6 @@ export function hubSettingTests(test: Suite, lab: ServicesLab): void {
         provider.stop()
       }
     },
-  )
-
-  test.campaign("settings: the site's login uses the site's proxy and authority", () =>
-    signInByProxy(lab),
   )
 
   test.campaign('settings: an admin logs in by password, and sees use and backups', () =>

@@ -1,22 +1,30 @@
 // The lab that the acceptance tests of all services share: three nodes, as `make up` has them.
-// With LAB=up the tests use the running lab of `make up`, and with LAB=PATH that of another checkout.
+// LAB=NAME keeps it, and uses it again. LAB=up is the lab of `make up`, and LAB=PATH that of another
+// checkout.
 import assert from 'node:assert/strict'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { resolveInPods, trustLikeThisMachine } from '../../../lab/environment.ts'
-import { copyPacked, packedFile, packedFor } from '../../../lab/packed.ts'
-import { servicesOf } from '../../../lab/services.ts'
+import { ensurePackage, Operator } from '../../../lab/agents.ts'
+import { createCluster } from '../../../lab/create.ts'
+import { completeFounding } from '../../../lab/founding.ts'
+import { SERVICES_BASE } from '../../../lab/image.ts'
+import { packedForLab } from '../../../lab/packed.ts'
+import { PASSWORD_FILE, servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { $ } from '../../../tooling/command.ts'
 import { put } from '../agents.ts'
 import { Cluster, statusOn } from '../cluster.ts'
 import { Environments } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
-import { attachNodes, type Ran, type TestNode } from '../nodes.ts'
+import { attachNodes, type Ran, startNodes, type TestNode } from '../nodes.ts'
+import type { Release } from '../released.ts'
 import { until, untilThere } from '../wait.ts'
 
 const NODES = 3
-const PASSWORD_FILE = '/root/demo-password'
+const PASSWORD = 'correct horse'
+
+/** Runs on each new machine before it joins. */
+type Prepare = (node: TestNode) => Promise<void>
 
 /** Its fields are set by `start`, so read them inside a test. Tests leave it as they found it. */
 export class ServicesLab {
@@ -43,39 +51,41 @@ export class ServicesLab {
     return `https://${this.node.ipv4}:30443`
   }
 
-  /** `prepare` runs on each new machine before it joins. */
-  async start(services = 'all', prepare?: (node: TestNode) => Promise<void>): Promise<void> {
-    const checkout = process.env['LAB']
-    if (checkout) await this.#attach(checkout === 'up' ? ROOT : resolve(checkout))
-    else await this.#create(services, prepare)
-    this.password = await this.node.read(`cat ${PASSWORD_FILE}`)
+  /** Uses the lab that LAB= names if it exists, and else creates one. */
+  async start(services = 'all', prepare?: Prepare): Promise<void> {
+    const attached = await attachNodes(NODES)
+    if (attached === undefined) return this.create(services, prepare)
+    this.cluster = Cluster.of(attached)
+    await this.#complete()
   }
 
-  async #attach(checkout: string): Promise<void> {
-    this.cluster = Cluster.of(await attachNodes(NODES, checkout))
-    this.operator = await Environments.on(this.node, this.cluster)
-    if ((await this.node.sh('id other')).exitCode !== 0) {
-      await this.operator.operated('user add other')
-    }
-  }
-
-  async #create(services: string, prepare?: (node: TestNode) => Promise<void>): Promise<void> {
-    const packed = await packedFor(servicesOf(services))
-    if (services === 'all') await packedFile('demo')
-    this.cluster = await Cluster.start(NODES, services)
-    for (const node of this.nodes) await prepare?.(node)
-    await Promise.all(this.nodes.map((node) => copyPacked(node, packed)))
-    await trustLikeThisMachine(this.nodes)
-    await resolveInPods(this.nodes)
-    await this.cluster.join(...this.nodes)
-    this.operator = await Environments.on(this.node, this.cluster)
+  /** With `release`, the nodes run that release, and its own commands write all their state. */
+  async create(names: string, prepare?: Prepare, release?: Release): Promise<void> {
+    const services = servicesOf(names)
+    const [packed, deb] = [await packedForLab(services), release?.deb ?? (await ensurePackage())]
+    const started = await startNodes(NODES, { base: SERVICES_BASE })
+    const { lab, nodes } = started
+    const operator = new Operator(lab, 'operator', names, release?.folder)
+    this.cluster = Cluster.of(started)
+    for (const node of nodes) await prepare?.(node)
+    const first = release === undefined && { users: { password: PASSWORD, others: ['other'] } }
+    await createCluster(nodes, { lab, operator, services, deb, packed, ...first })
     await this.cluster.ready('mesh')
-    await put(this.node, Buffer.from('correct horse'), PASSWORD_FILE)
-    for (const words of [`demo --user-password-file ${PASSWORD_FILE}`, 'other']) {
-      const { exitCode, stderr } = await this.operator.operate(`user add ${words}`)
-      assert.equal(exitCode, 0, stderr)
+    await completeFounding(this.node)
+    await this.#complete()
+  }
+
+  /** Adds the users that the cluster lacks, and waits for its services. */
+  async #complete(): Promise<void> {
+    await untilThere(this.node, 'cluster-os config show >/dev/null')
+    this.operator = await Environments.on(this.node, this.cluster)
+    const config = await this.node.read('cluster-os config show')
+    if (!/^ +demo:/m.test(config)) {
+      await put(this.node, Buffer.from(PASSWORD), PASSWORD_FILE)
+      await this.operate(`user add demo --user-password-file ${PASSWORD_FILE}`)
     }
-    if (services === 'all') await this.operator.addPacked('demo')
+    if (!/^ +other:/m.test(config)) await this.operate('user add other')
+    this.password = await this.node.read(`cat ${PASSWORD_FILE}`)
     await converge(this.node)
   }
 

@@ -75,7 +75,7 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
   })
 }
 
-export function hubFaultTests(test: Suite, lab: ServicesLab): void {
+export function hubFaultTests(test: Suite['campaign'], lab: ServicesLab): void {
   const inHub = (code: string) =>
     lab.node.read(`kubectl -n jupyter exec deploy/hub -- python -Bc ${quoteWord(code)}`)
   const chmod = (mode: string) =>

@@ -50,6 +50,10 @@ export function powerTests(test: Suite, lab: ServicesLab): void {
     await node.read('cluster-os hook maintenance release node')
   })
 
+  shutdownTests(test, lab)
+}
+
+export function shutdownTests(test: Suite, lab: ServicesLab): void {
   test('power: a running and a queued job finish after a shutdown and a start in any order', async () => {
     await converge(lab.node)
     const running = await submit(lab.node, `${heldBy('monday')}; echo one >~/after-shutdown`)

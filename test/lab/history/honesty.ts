@@ -24,12 +24,12 @@ export class Honesty {
   readonly #loops: Promise<void>[]
   #isStopped = false
 
-  constructor(nodes: readonly TestNode[]) {
-    this.#loops = nodes.map((node) => this.#run(node))
+  constructor(nodes: readonly TestNode[], more: Readonly<Record<string, string>> = {}) {
+    this.#loops = nodes.map((node) => this.#run(node, { ...PROBES, ...more }))
   }
 
-  async #run(node: TestNode): Promise<void> {
-    const script = Object.entries(PROBES)
+  async #run(node: TestNode, probes: Readonly<Record<string, string>>): Promise<void> {
+    const script = Object.entries(probes)
       .map(([complaint, probe]) => `(${probe}) >/dev/null 2>&1 || echo ${quoteWord(complaint)}`)
       .join('\n')
     let since = new Map<string, number>()

@@ -1,29 +1,30 @@
-// (Campaign.) A lab with all services is backed up and destroyed. With the operator's folder and the
-// backup, three new machines become the same cluster. The operator works from this machine.
-// It shares no lab, as it needs every service and destroys its cluster.
+// The gate's stage `recovery`: a cluster with all services is backed up and destroyed. With the
+// operator's folder and the backup, three new machines become the same cluster. The operator works
+// from this machine.
 import assert from 'node:assert/strict'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ensurePackage, installAgent, Operator } from '../../lab/agents.ts'
-import { SERVICES_BASE } from '../../lab/image.ts'
-import { ROOT } from '../../lab/site.ts'
-import { $ } from '../../tooling/command.ts'
-import { labSuite } from '../harness.ts'
-import { USB_TARGET } from './acceptance/backups.ts'
-import { ServicesLab } from './acceptance/lab.ts'
-import { hubFaultTests } from './acceptance/notebooks.ts'
-import { logIn, openBrowser } from './browser.ts'
-import { Cluster } from './cluster.ts'
-import { addDisk } from './disks.ts'
-import { ASK_HELLO, converge, deployHello, podNodes } from './kubernetes.ts'
-import { passwd } from './logins.ts'
-import { startNodes } from './nodes.ts'
-import { untilThere } from './wait.ts'
+import { ensurePackage, Operator } from '../../../lab/agents.ts'
+import { joinNodes } from '../../../lab/create.ts'
+import { SERVICES_BASE } from '../../../lab/image.ts'
+import { ROOT } from '../../../lab/site.ts'
+import { $ } from '../../../tooling/command.ts'
+import { labSuite } from '../../harness.ts'
+import { USB_TARGET } from '../acceptance/backups.ts'
+import { ServicesLab } from '../acceptance/lab.ts'
+import { hubFaultTests } from '../acceptance/notebooks.ts'
+import { logIn, openBrowser } from '../browser.ts'
+import { Cluster } from '../cluster.ts'
+import { addDisk } from '../disks.ts'
+import { ASK_HELLO, converge, deployHello, podNodes } from '../kubernetes.ts'
+import { passwd } from '../logins.ts'
+import { destroyNodes, startNodes } from '../nodes.ts'
+import { untilThere } from '../wait.ts'
 
-const test = labSuite('lab/disaster', { timeoutMs: 2_400_000, campaign: true })
+const test = labSuite('lab/release/recovery', { timeoutMs: 2_400_000 })
 
-const FILES = `mkdir -p thesis/empty; cd thesis; for n in $(seq 50); do head -c \${n}K /dev/urandom >"part $n"; done
+const FILES = `rm -rf thesis; mkdir -p thesis/empty; cd thesis; for n in $(seq 50); do head -c \${n}K /dev/urandom >"part $n"; done
   ln -s 'part 1' first; ln 'part 2' second; chmod 400 'part 3'; echo 'alias l=ls' >>~/.bashrc`
 /** What has to be the same afterwards, as root sees it. */
 const FACTS = [
@@ -43,6 +44,7 @@ const kept = mkdtempSync(join(tmpdir(), 'cluster-os-disaster-'))
 let before: string[]
 let firstSeen = ''
 let lastJob = 0
+let isRecovered = false
 
 const facts = () => Promise.all(FACTS.map((script) => lab.node.read(script)))
 
@@ -63,7 +65,8 @@ async function firstSeenByHub(): Promise<string> {
 test.before(() => lab.start())
 
 test.after(async () => {
-  await lab.cluster.started.remove()
+  // The new nodes have a folder of this machine, which is removed here.
+  await (isRecovered ? destroyNodes(lab.cluster.started) : lab.cluster.started.remove())
   rmSync(kept, { recursive: true })
 })
 
@@ -93,12 +96,13 @@ test('new machines get the same users, files, history, environments and objects'
   cpSync(join(lab.cluster.started.lab.folder, 'operator'), join(kept, 'operator'), {
     recursive: true,
   })
-  await lab.cluster.started.remove()
+  await destroyNodes(lab.cluster.started)
   const started = await startNodes(3, { base: SERVICES_BASE, shared: kept })
   await $`cp -a ${join(kept, 'operator')} ${started.lab.folder} && chmod -R go= ${started.lab.folder}/operator`
   lab.cluster = Cluster.of(started)
+  isRecovered = true
   const [seed, deb] = [new Operator(started.lab).seed('new'), await ensurePackage()]
-  await Promise.all(lab.nodes.map(({ container }) => installAgent(container, deb, seed, true)))
+  await joinNodes(lab.nodes, deb, seed)
   await lab.cluster.ready('mesh')
   const moved = ['--target', 'node3:/mnt/shared/backup']
   await lab.fromOutside('backup', 'recover', join(kept, 'recovery.json'), ...moved)
@@ -123,6 +127,6 @@ test('maintenance moves the pods off a node', async () => {
   await untilThere(lab.node, "kubectl describe node node2 | grep -q '^Taints: *<none>'")
 })
 
-hubFaultTests(test, lab)
+hubFaultTests(test.campaign, lab)
 
 test.run()

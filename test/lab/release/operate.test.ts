@@ -1,12 +1,12 @@
 // A new user's way, all from a machine outside the cluster: install by npm, create a cluster, join
 // three plain machines, deploy and change a role, and remove a machine. No file is copied by hand.
 import assert from 'node:assert/strict'
-import { SERVICES_BASE } from '../../lab/image.ts'
-import { isCampaign, labSuite } from '../harness.ts'
-import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
-import { Workstation } from './workstation.ts'
+import { SERVICES_BASE } from '../../../lab/image.ts'
+import { isCampaign, labSuite } from '../../harness.ts'
+import { LAB_LIMIT_MS, nodesAt, type Started, startNodes, type TestNode } from '../nodes.ts'
+import { Workstation } from '../workstation.ts'
 
-const test = labSuite('lab/operate', { timeoutMs: 2 * LAB_LIMIT_MS })
+const test = labSuite('lab/release/operate', { timeoutMs: 2 * LAB_LIMIT_MS })
 
 const SIGNED = '--password-file /root/password'
 const SERVICES = isCampaign ? 'users,slurm' : 'slurm'

@@ -1,12 +1,12 @@
 // Own passwords and the end of an account, on three nodes with the role users alone.
 import assert from 'node:assert/strict'
-import { labSuite } from '../harness.ts'
-import { ServicesLab } from './acceptance/lab.ts'
-import { put } from './agents.ts'
-import { classList, isPassword, passwd, untilPassword } from './logins.ts'
-import { untilThere } from './wait.ts'
+import { labSuite } from '../../harness.ts'
+import { ServicesLab } from '../acceptance/lab.ts'
+import { put } from '../agents.ts'
+import { classList, isPassword, passwd, untilPassword } from '../logins.ts'
+import { untilThere } from '../wait.ts'
 
-const test = labSuite('lab/logins', { timeoutMs: 1_200_000 })
+const test = labSuite('lab/release/logins', { timeoutMs: 1_200_000 })
 const lab = new ServicesLab()
 
 test.before(() => lab.start('users'))

@@ -1,0 +1,68 @@
+// The gate's stage `upgrade`: the last release creates a cluster with all services. It gets users'
+// data, and is upgraded to this checkout under a running job. The later stages use that cluster.
+import assert from 'node:assert/strict'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import { ensurePackage, nodesWithout } from '../../../lab/agents.ts'
+import { labSuite } from '../../harness.ts'
+import { ServicesLab } from '../acceptance/lab.ts'
+import { untilRecorded } from '../acceptance/slurm.ts'
+import { assertNothingPending } from '../costs.ts'
+import { selftest } from '../health.ts'
+import { askHub } from '../hub-login.ts'
+import { assertStartedOnce, release, submit, untilState } from '../jobs.ts'
+import { converge } from '../kubernetes.ts'
+import { releasedCheckout } from '../released.ts'
+import { contents, WRITE_ON, writeThesis } from '../upgraded.ts'
+import { addReleaseDisk } from './disk.ts'
+
+const test = labSuite('lab/release/upgrade', { timeoutMs: 1_700_000 })
+const lab = new ServicesLab()
+
+const LAST_RELEASE = '1ce03684'
+
+let jobs: { finished: string; running: string; queued: string }
+let token: string
+let before: Record<string, unknown>
+
+test.before(async () => lab.create('all', addReleaseDisk, await releasedCheckout(LAST_RELEASE)))
+test.after(() => lab.cluster.started.remove())
+
+test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, async () => {
+  const { node, nodes } = lab
+  assert.equal((await nodesWithout(await ensurePackage(), nodes)).length, nodes.length)
+  await writeThesis(node)
+  const finished = await submit(node, 'true')
+  await untilRecorded(lab, finished, 'COMPLETED')
+  const running = await submit(node, `srun sh -c ${quoteWord(WRITE_ON)} && srun true`)
+  const queued = await submit(node, 'true', `--dependency afterok:${running}`)
+  await untilState(node, running, 'RUNNING')
+  jobs = { finished, running, queued }
+  await node.read('kubectl create configmap kept --from-literal=key=value')
+  token = await askHub(node)
+  before = await contents(lab.cluster)
+})
+
+test('upgrade keeps the users, the homes, the environment and the objects, and moves no server', async () => {
+  const deb = await ensurePackage()
+  const printed = await lab.fromOutside('upgrade', deb, '--timeout', '20m')
+  assert.equal(printed.match(/: upgraded and ready$/gm)?.length, 3, printed)
+  await converge(lab.node)
+  assert.deepEqual(await nodesWithout(deb, lab.nodes), [])
+  assert.deepEqual(await contents(lab.cluster), before)
+})
+
+test('the running job was not disturbed, and the queue, the history and the login are kept', async () => {
+  await untilState(lab.node, jobs.running, 'RUNNING')
+  await release(lab.nodes, 'upgraded')
+  for (const id of Object.values(jobs)) await untilRecorded(lab, id, 'COMPLETED')
+  await assertStartedOnce(lab.nodes, Object.values(jobs))
+  assert.equal(await askHub(lab.node, token), 'demo')
+  assert.equal(await askHub(lab.node, await askHub(lab.node)), 'demo')
+})
+
+test('the whole selftest passes, and a dry run of all roles would change nothing', async () => {
+  assert.doesNotMatch(await selftest(lab.node), /^skipped/m)
+  await assertNothingPending(lab.node)
+})
+
+test.run()

@@ -1,0 +1,41 @@
+// The gate's stage `use`: the acceptance tests that are too long for all-services.test.ts.
+import { labSuite } from '../../harness.ts'
+import { historyTests, limitTests } from '../acceptance/accounting.ts'
+import { assignmentTests } from '../acceptance/assignment.ts'
+import { classroomTests } from '../acceptance/classroom.ts'
+import { crowdTests } from '../acceptance/crowd.ts'
+import { dataSetTests } from '../acceptance/data-sets.ts'
+import { healthTests } from '../acceptance/health.ts'
+import { hubProxyTests } from '../acceptance/hub-settings.ts'
+import { jobOptionTests } from '../acceptance/jobs.ts'
+import { ServicesLab } from '../acceptance/lab.ts'
+import { notebookTests } from '../acceptance/notebooks.ts'
+import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
+import { ownSoftwareTests } from '../acceptance/own-software.ts'
+import { assertNothingPending } from '../costs.ts'
+import { addReleaseDisk } from './disk.ts'
+
+const test = labSuite('lab/release/use', { timeoutMs: 1_700_000 })
+const lab = new ServicesLab()
+
+test.before(() => lab.start('all', addReleaseDisk))
+test.after(() => lab.cluster.started.remove())
+
+historyTests(test, lab)
+limitTests(test, lab)
+jobOptionTests(test, lab)
+dataSetTests(test, lab)
+ownSoftwareTests(test, lab)
+ownEnvironmentTests(test, lab)
+notebookTests(test, lab)
+classroomTests(test, lab)
+assignmentTests(test, lab)
+hubProxyTests(test, lab)
+healthTests(test, lab)
+crowdTests(test, lab)
+
+test('at the end, a dry run of all roles would change nothing', async () => {
+  await assertNothingPending(lab.cluster.first)
+})
+
+test.run()
