@@ -1,18 +1,16 @@
 // `make campaign`: runs the files with campaign-only tests (see harness.ts) and the long trials of
-// lab/campaign.ts. FOR= chooses by the ledger; SUITE=, FILE= and NAME= choose by name.
-import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+// lab/campaign.ts, and records whole runs in the ledger. FOR= is the soak, which chooses by the
+// ledger; SUITE=, FILE= and NAME= choose by name.
+import { relative, resolve } from 'node:path'
 import { ROOT } from '../lab/site.ts'
-import { TRIALS, type Trial } from './lab/campaign.ts'
-import { type Entry, hasCampaignTests, isVm, nameOf } from './ledger/entries.ts'
-import { beginRun, isStandard, readDue, readTree } from './ledger/ledger.ts'
-import { parseBudget, rotate } from './ledger/rotation.ts'
-import { seed } from './seed.ts'
-
-/** Three hours: a play of either kind and its peer take some five seconds together. */
-const LIMIT_SECONDS = 10_800
+import { MEASUREMENTS, TERM_FILE } from './bench/trials/rows.ts'
+import { TRIALS } from './lab/campaign.ts'
+import { type Entry, hasCampaignTests, nameOf } from './ledger/entries.ts'
+import { beginRun, isStandard, readRows, readTree } from './ledger/ledger.ts'
+import type { Result } from './ledger/rows.ts'
+import { runFile, runTests, runTrial } from './ledger/runs.ts'
+import { newSeed, parseBudget, seedFor, soak } from './ledger/soak.ts'
+import { seed as chosenSeed } from './seed.ts'
 
 /** Suites of whole files. The other files with campaign tests are the suite `faults`. */
 const FILES_BY_SUITE: ReadonlyMap<string, readonly string[]> = new Map([
@@ -24,118 +22,87 @@ const FILES_BY_SUITE: ReadonlyMap<string, readonly string[]> = new Map([
       'test/lab/upgrade.test.ts',
     ],
   ],
-  ['term', ['test/lab/term.test.ts']],
+  ['term', [TERM_FILE]],
 ])
-
-const PAGE = join(ROOT, 'docs/development/benchmarks/campaigns.md')
-const HEADING = '## Campaigns'
-const INTRO = `${HEADING}
-
-\`make campaign\` runs these long trials; a failure prints the seed that reproduces it.
-
-- Members that share one table have no anti-entropy, so losing half the cluster is measured only
-  with 300 full members.
-
-| campaign | tried | failures | seed |
-|---|---|---|---|
-`
-
-/** The page with this row instead of the campaign's last one. */
-function withRow(page: string, name: string, row: string): string {
-  const at = page.indexOf(`\n${HEADING}`)
-  const [before, section] =
-    at < 0 ? [page.trimEnd(), INTRO] : [page.slice(0, at).trimEnd(), page.slice(at + 1)]
-  const kept = section.split('\n').filter((line) => !line.startsWith(`| ${name} |`))
-  const end = kept.findLastIndex((line) => line.startsWith('|')) + 1
-  return `${before}\n\n${[...kept.slice(0, end), row, ...kept.slice(end)].join('\n').trimEnd()}\n`
-}
 
 const wanted = process.env['SUITE'] ?? ''
 const words = process.env['NAME'] ?? ''
-const chosen = (process.env['FILE'] ?? '').split(' ').filter(Boolean)
+const chosen = (process.env['FILE'] ?? '')
+  .split(' ')
+  .filter(Boolean)
+  .map((path) => relative(ROOT, resolve(path)))
 const budget = process.env['FOR'] ?? ''
-const count = process.env['COUNT'] ?? 'all'
-// COUNT means something else in each file; a trial passes it on, other files use their defaults.
-delete process.env['COUNT']
-const isFullSize = count === 'all' && isStandard(process.env)
+const givenSeed = process.env['SEED'] ?? ''
+const count = process.env['COUNT'] || 'all'
+const isFullSize = count === 'all' && isStandard({ ...process.env, COUNT: '' })
+const isWriting = process.argv.includes('--write')
 
-/** Returns whether it succeeded. */
-function spawnShown(program: string, args: readonly string[], env = process.env): boolean {
-  return spawnSync(program, args, { cwd: ROOT, stdio: 'inherit', env }).status === 0
+const results: Result[] = []
+/** For each failure, its name and the command that reproduces it. */
+const failures: string[] = []
+
+function runEntry({ file, trial: name }: Entry, seed: number): void {
+  const entry = { file, trial: name }
+  const trial = [...TRIALS, ...MEASUREMENTS].find((each) => each.name === name)
+  const record = isFullSize ? beginRun(ROOT, entry, seed) : undefined
+  const result = trial ? runTrial(trial, { seed, count, isWriting }) : runFile(file, seed)
+  record?.(result)
+  results.push(result)
+  if (result !== 'failed') return
+  const selection = trial ? `NAME='${name}'` : `FILE=${file}`
+  const size = count === 'all' ? '' : ` COUNT=${count}`
+  const text = `FAIL ${nameOf(entry)}\n  again: make campaign ${selection}${size} SEED=${seed}`
+  console.log(text)
+  failures.push(text)
 }
 
-/** Runs test files with their campaign-only tests. */
-function runTests(args: readonly string[], environment: Record<string, string> = {}): boolean {
-  const env = { ...process.env, ...environment, CAMPAIGN: '1' }
-  return spawnShown(process.execPath, ['test/run.ts', '--limit', `${LIMIT_SECONDS}`, ...args], env)
-}
-
-function runTrial({ name, file, row, environment }: Trial): boolean {
-  const record = isFullSize ? beginRun(ROOT, { file, trial: name }) : undefined
-  const folder = mkdtempSync(join(tmpdir(), 'cluster-os-campaign-'))
-  const result = join(folder, 'result.json')
-  // COUNT also keeps run.ts from recording this run in the row of the file itself.
-  const hasPassed = runTests([file], {
-    COUNT: count,
-    ...environment?.(count),
-    CAMPAIGN_RESULT: result,
-  })
-  // A test that failed reports how often; one that could not run at all reports nothing.
-  const text = existsSync(result) ? readFileSync(result, 'utf8') : undefined
-  rmSync(folder, { recursive: true })
-  record?.(hasPassed && text !== undefined ? 'passed' : 'failed')
-  if (text === undefined) {
-    console.log(`${name}: reported no result`)
-    return false
+/** Prints the summary, and returns the exit code. */
+function finish(): number {
+  const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(
+    (word) => results.filter((result) => result === word).length,
+  )
+  // A single run has just printed its own summary.
+  if (results.length > 1) {
+    console.log(['\n== files and trials', ...failures].join('\n'))
+    console.log(`${passed} passed, ${failed} failed${skipped ? `, ${skipped} skipped` : ''}`)
   }
-  const figures = JSON.parse(text) as Record<string, number>
-  // A test counts only its own failures: another test of the same file may have failed.
-  const failures = Math.max(figures['failures'] ?? 0, hasPassed ? 0 : 1)
-  const line = `| ${name} | ${row(figures)} | ${failures} | ${seed} |`
-  console.log(line)
-  if (process.argv.includes('--write')) {
-    writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), name, line))
-  }
-  return hasPassed
+  return failed === 0 ? 0 : 1
 }
 
 function filesOfSuite(): readonly string[] {
   if (chosen.length > 0) return chosen
   const own = FILES_BY_SUITE.get(wanted)
   if (own !== undefined) return own
-  const named = [...FILES_BY_SUITE.values()].flat()
+  const excluded = wanted === 'faults' ? [...FILES_BY_SUITE.values()].flat() : [TERM_FILE]
   const tree = readTree(ROOT)
-  return tree.paths
-    .filter((file) => hasCampaignTests(tree, file))
-    .filter((file) => wanted !== 'faults' || !named.includes(file))
+  return tree.paths.filter((file) => !excluded.includes(file) && hasCampaignTests(tree, file))
 }
 
 function runChosen(): number {
-  const results: boolean[] = []
   // NAME= alone names a trial.
   const runsFiles =
     wanted === ''
       ? words === '' || chosen.length > 0
       : wanted === 'faults' || FILES_BY_SUITE.has(wanted)
-  if (runsFiles) results.push(runTests(['--name', words, ...filesOfSuite()]))
-  for (const trial of TRIALS) {
-    if (chosen.length > 0 && (wanted === '' || !chosen.includes(trial.file))) continue
-    if ((wanted !== '' && wanted !== trial.suite) || !trial.name.includes(words)) continue
-    results.push(runTrial(trial))
+  const files = runsFiles ? filesOfSuite() : []
+  // A measurement belongs to `make bench`, and runs here only by its name.
+  const trials = [...TRIALS, ...(words === '' ? [] : MEASUREMENTS)]
+    .filter(({ file }) => chosen.length === 0 || (wanted !== '' && chosen.includes(file)))
+    .filter(({ suite, name }) => (wanted === '' || wanted === suite) && name.includes(words))
+  if (files.length + trials.length === 0) {
+    return refuse('SUITE=, FILE= and NAME= match no test; see make help')
   }
-  if (results.length === 0) return refuse('SUITE=, FILE= and NAME= match no test; see make help')
-  return results.every(Boolean) ? 0 : 1
+  console.log(`seed ${chosenSeed}`)
+  if (words === '') for (const file of files) runEntry({ file, trial: '' }, chosenSeed)
+  else if (files.length > 0) {
+    // One run for all files, as the runner fails if it finds no test of that name.
+    results.push(runTests(['--name', words, ...files], { SEED: `${chosenSeed}` }).result)
+  }
+  for (const { file, name } of trials) runEntry({ file, trial: name }, chosenSeed)
+  return finish()
 }
 
-function runEntry(entry: Entry): boolean {
-  const trial = TRIALS.find(({ name }) => name === entry.trial)
-  if (trial !== undefined) return runTrial(trial)
-  if (!isVm(entry)) return runTests([entry.file])
-  // That target first builds the image from this checkout.
-  return spawnShown('make', ['--no-print-directory', 'test-vm', `FILE=${entry.file}`])
-}
-
-function runOverdue(): number {
+function runSoak(): number {
   const seconds = parseBudget(budget)
   if (seconds === undefined) return refuse(`FOR=${budget} is not a duration such as 90s, 60m or 2h`)
   if (wanted !== '' || words !== '' || chosen.length > 0 || !isFullSize) {
@@ -143,22 +110,15 @@ function runOverdue(): number {
       'FOR= chooses whole files itself; of the other variables it takes SEED= and WRITE=',
     )
   }
-  const { due, summary } = readDue(ROOT)
-  console.log(summary)
-  const { passed, failed } = rotate(due, seconds, {
-    run: runEntry,
+  const seed = givenSeed === '' ? newSeed() : chosenSeed
+  console.log(`seed ${seed}`)
+  soak(readRows(ROOT), seconds, {
+    run: (row) => runEntry(row, givenSeed === '' ? seedFor(row, seed) : seed),
     nowSeconds: () => performance.now() / 1000,
     log: console.log,
   })
-  if (passed.length + failed.length === 0) {
-    if (due.length > 0)
-      console.log(`none of them fits into ${budget}; make ledger lists their times`)
-    return 0
-  }
-  console.log(`\n== ${readDue(ROOT).summary}`)
-  for (const entry of failed) console.log(`FAIL ${nameOf(entry)}`)
-  console.log(`${passed.length} passed, ${failed.length} failed`)
-  return failed.length === 0 ? 0 : 1
+  if (results.length === 0) console.log(`no row fits into ${budget}; make ledger lists their times`)
+  return finish()
 }
 
 function refuse(message: string): number {
@@ -166,4 +126,10 @@ function refuse(message: string): number {
   return 2
 }
 
-process.exitCode = budget === '' ? runChosen() : runOverdue()
+function main(): number {
+  if (!/^\d{0,9}$/.test(givenSeed))
+    return refuse(`SEED=${givenSeed} is not a number of 1 to 9 digits`)
+  return budget === '' ? runChosen() : runSoak()
+}
+
+process.exitCode = main()

@@ -1,3 +1,5 @@
-// The seed of every property test. It is fixed, so that a run means the same on every machine; a
-// campaign sets SEED to look further.
-export const seed = Number(process.env['SEED'] ?? 7)
+// The seed of every property test. It is fixed, so that a run means the same on every machine; the
+// soak sets SEED to look further.
+export const DEFAULT_SEED = 7
+
+export const seed = Number(process.env['SEED'] || DEFAULT_SEED)

@@ -15,7 +15,6 @@ import {
   serviceNames,
   specifiers,
 } from './tidy/imports.ts'
-import { ledgerRows } from './tidy/ledger.ts'
 import { purity, sleeps } from './tidy/purity.ts'
 import { ownFolders } from './tidy/services.ts'
 import {
@@ -38,8 +37,6 @@ const test = suite('tidy')
 type Planted = [path: string, text: string]
 
 const long = (lines: number) => '  call()\n'.repeat(lines)
-
-const ROW = '| test/lab/a.test.ts | | never run | | | | |\n'
 
 /** Each rule, in words, with files that break it; every one of the first files must be found. */
 const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
@@ -229,29 +226,6 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
     'the lock file names the packages of all platforms',
     lockFile,
     [[['package-lock.json', '{"packages": {"a": {"optionalDependencies": {"b": "1.0.0"}}}}']]],
-  ],
-  [
-    'the ledger has one row for each long test, and covered folders exist',
-    ledgerRows,
-    [
-      [['test/lab/a.test.ts', '']],
-      [['test/lab/vm/a.test.ts', '']],
-      [['test/cli/a.test.ts', "test.campaign('a')"]],
-      [['test/cluster/protocol/fuzz.test.ts', '']],
-      [['test/ledger.md', ROW]],
-      [
-        ['test/ledger.md', ROW + ROW],
-        ['test/lab/a.test.ts', ''],
-      ],
-      [
-        ['test/ledger.md', ROW.replace('never run', 'passed')],
-        ['test/lab/a.test.ts', ''],
-      ],
-      [
-        ['test/ledger.md', ROW],
-        ['test/lab/a.test.ts', "labSuite('a', { covers: ['test/lab', 'test/la'] })"],
-      ],
-    ],
   ],
 ]
 

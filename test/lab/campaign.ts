@@ -1,5 +1,5 @@
 // The long trials of `make campaign`. A trial runs a test file at a large size, and the file reports
-// its figures through tried.ts. test/campaign.ts runs them.
+// its figures through tried.ts. test/ledger/runs.ts runs them.
 
 export interface Trial {
   readonly name: string
@@ -11,12 +11,6 @@ export interface Trial {
   /** What the test's figures mean, in words. */
   readonly row: (figures: Readonly<Record<string, number>>) => string
 }
-
-/** So many in one process, where each holds all others. */
-const members = (all: string) => (count: string) => ({
-  NODES: count === 'all' ? all : count,
-  NODE_OPTIONS: '--max-old-space-size=16000',
-})
 
 export const TRIALS: readonly Trial[] = [
   {
@@ -51,61 +45,6 @@ export const TRIALS: readonly Trial[] = [
     row: ({ count, ticks, faults, elections, accepted, seconds }) =>
       `${count} seeds of ${ticks} ticks with ${faults} faults, ${elections} elections and ${accepted} ` +
       `actions accepted, in ${seconds} s of processor time`,
-  },
-  ...[5, 10, 25, 40].map((percent): Trial => {
-    return {
-      name: `false deaths at ${percent} % loss`,
-      suite: 'sim',
-      file: 'test/cluster/sim/loss.test.ts',
-      environment: (count) => ({ LOSS: `${percent}`, SHARE: count === 'all' ? '1' : count }),
-      row: ({ hours, deaths, bytesPerSecond }) =>
-        `20 members, for ${hours} node-hours in all: ${deaths} false deaths, ${bytesPerSecond} bytes ` +
-        'a second each',
-    }
-  }),
-  {
-    name: 'three hundred members',
-    suite: 'sim',
-    file: 'test/cluster/sim/large.test.ts',
-    environment: members('300'),
-    row: ({ nodes, changeP99Ms, crashP50Ms, halfKilledMs, bytesPerSecond, joinedMs }) =>
-      `${nodes} members: a change known by all after ${changeP99Ms} ms (p99), a crash after ` +
-      `${crashP50Ms} ms (p50), half killed after ${halfKilledMs} ms, ${bytesPerSecond} bytes a ` +
-      `second each; started within ${(nodes ?? 0) / 50} s, all knew all after ${joinedMs} ms`,
-  },
-  ...Object.entries({ 'a thousand members': '1000', 'ten thousand members': '10000' }).map(
-    ([name, nodes]): Trial => ({
-      name,
-      suite: 'sim',
-      file: 'test/cluster/sim/shared.test.ts',
-      environment: members(nodes),
-      row: ({ nodes, changeP99Ms, crashP50Ms, bytesPerSecond }) =>
-        `${nodes} members that share one table: a change known by all after ${changeP99Ms} ms (p99), ` +
-        `a crash after ${crashP50Ms} ms (p50), ${bytesPerSecond} bytes a second each`,
-    }),
-  ),
-  {
-    name: 'splits of ten members',
-    suite: 'members',
-    file: 'test/lab/membership-faults.test.ts',
-    environment: (count) => ({ COUNT: count === 'all' ? '10' : count, SECONDS: '120' }),
-    row: ({ count, seconds, slowest }) =>
-      `${count} splits into halves for ${seconds} s or more, the slowest healed in ${slowest} s`,
-  },
-  {
-    name: 'coordinators lost',
-    suite: 'members',
-    file: 'test/lab/coordinators.test.ts',
-    environment: (count) => ({
-      COUNT: count === 'all' ? '100' : count,
-      RESTARTS: '10',
-      SECONDS: '60',
-    }),
-    row: ({ count, through, middle, slowest, meshSeconds, idlePercent }) =>
-      `${count} coordinators lost in the middle of a run, in four ways: the next one acted after ` +
-      `${middle} s, the slowest after ${slowest} s; ${through} runs finished with no ping ` +
-      `between the others lost; the five had their mesh ${meshSeconds} s after the last start; with ` +
-      `nothing to do an agent and its checks took ${idlePercent} % of a core`,
   },
   {
     name: 'from one machine to five and back',

@@ -1,5 +1,5 @@
-// (Campaign.) A lab with all services gets generated users, files and job records, and then ten
-// times as many. WRITE=1 writes what daily work costs at both sizes into the manual.
+// `make bench SUITE=term`: a lab with all services gets generated users, files and job records, and
+// then ten times as many. WRITE=1 writes what daily work costs at both sizes into the manual.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { machine, median, writeTable } from '../bench/report.ts'

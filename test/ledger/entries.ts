@@ -1,7 +1,7 @@
-// The entries of the ledger: which test files and trials have a row, and which files each depends
-// on. Pure functions over a tree of files.
-import { createHash } from 'node:crypto'
+// The entries of the ledger: the test files and trials that the soak runs. Pure functions over a
+// tree of files.
 import { posix } from 'node:path'
+import { TERM_FILE } from '../bench/trials/rows.ts'
 import { TRIALS } from '../lab/campaign.ts'
 
 export interface Tree {
@@ -16,17 +16,13 @@ export interface Entry {
   readonly trial: string
 }
 
-/** What a file covers if it has no option `covers`. */
-const PRODUCT = ['agent', 'images', 'lab', 'playbooks', 'tasks']
 const CAMPAIGN_MARK = /\.campaign\(|campaign: true|\bisCampaign\b/
 /** These only define or quote the marks. */
 const TOOLING = /^test\/(?:fixtures|harness|tidy)\b/
-/** A role's unit tests are no input of a lab. */
-const ROLE_TESTS = /^tasks\/[^/]+\/tests\//
 
 export const nameOf = ({ file, trial }: Entry): string => (trial ? `${file} (${trial})` : file)
 
-export const isVm = ({ file }: Entry): boolean => file.startsWith('test/lab/vm/')
+export const isVm = (file: string): boolean => file.startsWith('test/lab/vm/')
 
 /** The file, and all that it imports from test/, directly or not. */
 function sourcesOf(tree: Tree, file: string): string[] {
@@ -53,44 +49,15 @@ export function hasCampaignTests(tree: Tree, file: string): boolean {
   )
 }
 
-export function hasRow(tree: Tree, file: string): boolean {
-  if (!isTestFile(file) || !tree.paths.includes(file)) return false
-  return file.startsWith('test/lab/') || hasCampaignTests(tree, file)
-}
-
+/** Files with campaign tests, VM files and trials. */
 export function entriesOf(tree: Tree): Entry[] {
-  const files = tree.paths.filter((file) => hasRow(tree, file))
+  const files = tree.paths.filter(
+    (file) =>
+      file !== TERM_FILE && isTestFile(file) && (isVm(file) || hasCampaignTests(tree, file)),
+  )
   const trials = TRIALS.filter(({ file }) => tree.paths.includes(file))
   return [
     ...files.map((file) => ({ file, trial: '' })),
     ...trials.map(({ file, name }) => ({ file, trial: name })),
   ]
-}
-
-/** The folders in the option `covers` of the file's suite, if it has one. */
-export function declaredCovers(tree: Tree, file: string): string[] | undefined {
-  const list = /\bcovers: \[([^\]]*)\]/.exec(String(tree.read(file)))?.[1]
-  return list?.match(/(?<=')[^',\s]+(?=')/g) ?? undefined
-}
-
-export const isWithin = (path: string, folder: string): boolean =>
-  path === folder || path.startsWith(`${folder}/`)
-
-/** The files whose change makes a test file due. */
-export function inputsOf(tree: Tree, file: string): string[] {
-  const folders = declaredCovers(tree, file) ?? PRODUCT
-  const covered = tree.paths.filter(
-    (path) => !ROLE_TESTS.test(path) && folders.some((folder) => isWithin(path, folder)),
-  )
-  return [...new Set([...sourcesOf(tree, file), ...covered])].toSorted()
-}
-
-/** Of the inputs' names and contents, so it needs no commit and survives a rebase. */
-export function digestOf(tree: Tree, file: string): string {
-  const hash = createHash('sha256')
-  for (const path of inputsOf(tree, file)) {
-    const content = tree.read(path)
-    hash.update(`${path}\0${Buffer.byteLength(content)}\0`).update(content)
-  }
-  return hash.digest('hex').slice(0, 12)
 }

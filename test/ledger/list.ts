@@ -1,9 +1,6 @@
-// `make ledger`: gives new test files a row, drops the rows of deleted ones, and lists what is due.
+// `make ledger`: lists the last run of everything that the soak runs, oldest first.
 import { ROOT } from '../../lab/site.ts'
-import { readDue, updateLedger } from './ledger.ts'
-import { describeDue } from './rotation.ts'
+import { readRows } from './ledger.ts'
+import { describeRow } from './soak.ts'
 
-updateLedger(ROOT)
-const { due, summary } = readDue(ROOT)
-for (const row of due) console.log(describeDue(row))
-console.log(summary)
+for (const row of readRows(ROOT)) console.log(describeRow(row))
