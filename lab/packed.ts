@@ -1,12 +1,13 @@
-// Environments that are packed on this machine and cached in .cache. Lab nodes get them as from the
+// Environments that are packed on this machine, in the shared cache. Lab nodes get them as from the
 // installer stick, and then build none.
-import { execFileSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
-import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { readRecipe } from '../tasks/environments/commands/recipe.ts'
+import { builderDigest } from '../tooling/builder-inputs.ts'
+import { keyOf } from '../tooling/cache.ts'
 import { $ } from '../tooling/command.ts'
-import { builderDigest, packParts } from '../tooling/pack.ts'
-import { ensurePrograms } from '../tooling/programs.ts'
+import { ensureBuilderPrograms, packJob, packParts } from '../tooling/pack.ts'
+import { run } from '../tooling/step.ts'
 import { labDistribution } from './agents.ts'
 import type { NodeDescription } from './node.ts'
 import { ROOT } from './site.ts'
@@ -19,6 +20,12 @@ export const PACKED = '/var/lib/cluster-os-image/packed'
 /** Call it before the nodes start, as a build beside them would starve them. */
 export async function packedFor(services: readonly string[]): Promise<string[]> {
   return (await packParts(labDistribution(), services)).flatMap(({ files }) => files)
+}
+
+/** All the files that a new lab with these services needs. They are packed concurrently. */
+export async function packedForLab(services: readonly string[]): Promise<string[]> {
+  if (!services.includes('environments')) return []
+  return (await Promise.all([packedFor(services), packedFile('demo')])).flat()
 }
 
 export async function copyPacked(
@@ -36,12 +43,11 @@ export async function buildHere(
   text: string,
   version: string,
 ): Promise<string> {
-  await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
+  await ensureBuilderPrograms()
   const [file, out] = [join(folder, `${name}.yml`), join(folder, `${name}.env`)]
   writeFileSync(file, text)
   const words = [MAIN, 'env', 'build', name, file, '--out', out, '--id', version]
-  const env = { ...process.env, XDG_CACHE_HOME: join(ROOT, '.cache') }
-  execFileSync(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'inherit'] })
+  await run([process.execPath, ...words])
   chmodSync(out, 0o644)
   return out
 }
@@ -59,13 +65,10 @@ const SOURCES = {
 }
 export type KnownEnvironment = keyof typeof SOURCES
 
-/** Built once for each text of its file and of the builder. Gives the packed file's path. */
+/** Built once for each recipe and builder. Gives the packed file's path. */
 export async function packedFile(name: KnownEnvironment): Promise<string> {
-  const text = readFileSync(join(ROOT, SOURCES[name]), 'utf8')
-  const builder = builderDigest()
-  const version = createHash('sha256').update(text).update(builder).digest('hex').slice(0, 10)
-  const folder = join(ROOT, '.cache/packed-environments', version)
-  const file = join(folder, `${name}.env`)
-  mkdirSync(folder, { recursive: true })
-  return existsSync(file) ? file : buildHere(folder, name, text, version)
+  const options = { replacements: [], cuda: '', note: (): void => undefined }
+  const recipe = readRecipe(join(ROOT, SOURCES[name]), options)
+  const version = keyOf([recipe, builderDigest()]).slice(0, 10)
+  return await packJob({ name, version, recipe }, `the environment ${name}`)
 }

@@ -1,23 +1,26 @@
-// Packs what the services would download, as their offline.yml lists it.
+// Packs what the services would download, as their offline.yml lists it, into the shared cache.
+// Builds run side by side, because each spends much of its time waiting for downloads.
 import { createHash } from 'node:crypto'
 import {
-  existsSync,
+  chmodSync,
   globSync,
-  mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
+import { tmpdir, totalmem } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { load } from 'js-yaml'
 import type { Part } from '../agent/src/cli/image/packed.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
+import { builderDigest, programDigest } from './builder-inputs.ts'
+import { COMPLETE, cached } from './cache.ts'
 import { $ } from './command.ts'
-import { ROOT } from './paths.ts'
+import { CACHE_HOME, ROOT } from './paths.ts'
 import { ensurePrograms } from './programs.ts'
-import { CACHE, run, say } from './step.ts'
+import { run, say } from './step.ts'
 
 /** An entry of offline.yml. Without a recipe or a program, it cannot be packed. */
 interface Wanted {
@@ -30,72 +33,88 @@ interface Wanted {
   readonly program?: string
 }
 
-const PACKED = join(CACHE, 'packed')
-const BUILDER = join(ROOT, 'tasks/environments')
-
-const digest = (...files: readonly string[]): string =>
-  files
-    .reduce((hash, file) => hash.update(readFileSync(file)), createHash('sha256'))
-    .digest('hex')
-    .slice(0, 10)
-
-/** Of the builder's module and all that it imports, so that a change in them packs again. */
-export function builderDigest(folder = join(BUILDER, 'controller')): string {
-  const files = new Set([join(folder, 'build.py')])
-  for (const file of files) {
-    const imports = readFileSync(file, 'utf8').matchAll(/^ *from \.(\w*) import (.*)/gm)
-    for (const [, module = '', names = ''] of imports) {
-      for (const name of (module || names).split(', ')) files.add(join(folder, `${name}.py`))
-    }
-  }
-  return digest(...files)
+/** The builder's input. */
+interface Job {
+  readonly name: string
+  readonly version: string
+  readonly recipe: unknown
 }
 
-/** The files that `make` writes into a folder of the cache, unless that exists. */
-async function cached(name: string, make: (folder: string) => Promise<void>): Promise<string[]> {
-  const [folder, part] = [join(PACKED, name), join(PACKED, `${name}.part`)]
-  if (!existsSync(folder)) {
-    rmSync(part, { recursive: true, force: true })
-    mkdirSync(part, { recursive: true })
-    await make(part)
-    renameSync(part, folder)
+const BUILDER = join(ROOT, 'tasks/environments/cluster-os-env')
+/** Shared with `cluster-os env build`. */
+const DOWNLOADS = join(CACHE_HOME, 'cluster-os/environments')
+/** One for each 2 GiB of memory, which covers a solve or mksquashfs. */
+const MAX_BUILDS = Math.max(1, Math.floor(totalmem() / 2 ** 31))
+
+let running = 0
+const waiting: (() => void)[] = []
+
+/** Runs `build` when fewer than MAX_BUILDS others do. */
+async function inTurn(build: () => Promise<void>): Promise<void> {
+  while (running >= MAX_BUILDS) await new Promise<void>((resolve) => waiting.push(resolve))
+  running++
+  try {
+    await build()
+  } finally {
+    running--
+    waiting.shift()?.()
   }
-  return readdirSync(folder).map((file) => join(folder, file))
+}
+
+export const ensureBuilderPrograms = (): Promise<void> =>
+  ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
+
+/** Returns the path of the packed file, which is built unless the cache has it. */
+export async function packJob(job: Job, title: string): Promise<string> {
+  const name = `${job.name}.env`
+  const build = async (folder: string): Promise<void> => {
+    say(`packing ${title}`)
+    await ensureBuilderPrograms()
+    const [input, output] = [join(folder, 'job.json'), join(folder, name)]
+    writeFileSync(input, JSON.stringify(job))
+    // The lab's base image is built meanwhile, on one core, and takes longer.
+    await run(['nice', 'sh', BUILDER, 'build-file', input, output, DOWNLOADS], {
+      progress: /^(?:solving|installing|compiling|packing)/,
+      label: job.name,
+      hint: 'it needs conda-forge and PyPI; run this again to go on',
+    })
+    chmodSync(output, 0o644)
+    say(`packed ${title}`)
+  }
+  const inputs = [job, builderDigest()]
+  return join(await cached(`packed/${job.name}`, inputs, (to) => inTurn(() => build(to))), name)
 }
 
 /** Its version is the hash of the rendered recipe, as on a node, which so knows the file. */
-async function packEnvironment(name: string, template: string, title: string): Promise<string[]> {
-  const [recipe, job] = [join(PACKED, `${name}.json`), join(PACKED, `${name}.job`)]
-  mkdirSync(PACKED, { recursive: true })
-  const words = ['exec', 'all', '-i', 'localhost,', '-c', 'local', '-m', 'template', '-a']
-  const task = JSON.stringify({ src: basename(template), dest: recipe })
-  await $({
-    cwd: dirname(template),
-  })`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} ${words} ${task}`
-  const version = digest(recipe)
-  return cached(`${name}-${version}-${builderDigest()}`, async (folder) => {
-    say(`packing ${title}`)
-    await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
-    writeFileSync(
-      job,
-      JSON.stringify({ name, version, recipe: JSON.parse(readFileSync(recipe, 'utf8')) }),
-    )
-    const paths = [job, join(folder, `${name}.env`), join(ROOT, '.cache/cluster-os/environments')]
-    await run(['sh', join(BUILDER, 'cluster-os-env'), 'build-file', ...paths], {
-      progress: /^(?:solving|installing|compiling|packing)/,
-      hint: 'it needs conda-forge and PyPI; run this again to go on',
-    })
-  })
+async function packEnvironment(name: string, template: string, title: string): Promise<string> {
+  const text = await render(template)
+  const version = createHash('sha256').update(text).digest('hex').slice(0, 10)
+  return packJob({ name, version, recipe: JSON.parse(text) }, title)
+}
+
+async function render(template: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'cluster-os-recipe-'))
+  try {
+    const dest = join(folder, 'recipe.json')
+    const words = ['exec', 'all', '-i', 'localhost,', '-c', 'local', '-m', 'template', '-a']
+    const task = JSON.stringify({ src: basename(template), dest })
+    const main = join(ROOT, 'agent/src/bin/cli.ts')
+    const env = { NODE_COMPILE_CACHE: join(ROOT, '.cache/compile'), ...process.env }
+    await $({ cwd: dirname(template), env })`${process.execPath} ${main} ${words} ${task}`
+    return readFileSync(dest, 'utf8')
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
 }
 
 /** A download that fails is left out, and `usb` reports that. */
-async function packDownload(program: string, title: string): Promise<string[]> {
-  const beside = readdirSync(dirname(program)).map((name) => join(dirname(program), name))
+async function packDownload(role: string, program: string, title: string): Promise<string[]> {
   try {
-    return await cached(`${basename(dirname(program))}-${digest(...beside)}`, (folder) => {
+    const folder = await cached(`packed/${role}`, programDigest(role, program), (to) => {
       say(`downloading ${title}`)
-      return run([program, folder])
+      return run([join(ROOT, 'tasks', role, program), to])
     })
+    return readdirSync(folder).flatMap((name) => (name === COMPLETE ? [] : [join(folder, name)]))
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     say(`warning: ${title} is left out, so a cluster that uses it needs internet once`)
@@ -103,27 +122,27 @@ async function packDownload(program: string, title: string): Promise<string[]> {
   }
 }
 
-/** The parts, with their files in the cache. A `distribution` leaves the other one out. */
-export async function packParts(
-  distribution: string,
-  services?: readonly string[],
-): Promise<Part[]> {
-  const parts: Part[] = []
-  for (const list of globSync(join(ROOT, 'tasks/*/offline.yml')).toSorted()) {
-    const folder = dirname(list)
-    if (services?.includes(basename(folder)) === false) continue
-    for (const { environment, recipe, program, ...part } of load(
-      readFileSync(list, 'utf8'),
-    ) as Wanted[]) {
-      const isWanted = distribution === '' || (part.distribution ?? distribution) === distribution
-      let files: string[] = []
-      if (isWanted && recipe !== undefined) {
-        files = await packEnvironment(`role.${environment}`, join(folder, recipe), part.title)
-      } else if (isWanted && program !== undefined) {
-        files = await packDownload(join(folder, program), part.title)
-      }
-      parts.push({ service: basename(folder), ...part, files })
-    }
+async function packPart(service: string, wanted: Wanted, distribution: string): Promise<Part> {
+  const { environment, recipe, program, ...part } = wanted
+  const isWanted = distribution === '' || (part.distribution ?? distribution) === distribution
+  let files: string[] = []
+  if (isWanted && recipe !== undefined) {
+    const template = join(ROOT, 'tasks', service, recipe)
+    files = [await packEnvironment(`role.${environment}`, template, part.title)]
+  } else if (isWanted && program !== undefined) {
+    files = await packDownload(service, program, part.title)
   }
-  return parts
+  return { service, ...part, files }
+}
+
+/** The parts, with their files in the cache. A `distribution` leaves the other one out. */
+export function packParts(distribution: string, services?: readonly string[]): Promise<Part[]> {
+  const lists = globSync(join(ROOT, 'tasks/*/offline.yml')).toSorted()
+  const packing = lists.flatMap((list) => {
+    const service = basename(dirname(list))
+    if (services?.includes(service) === false) return []
+    const entries = load(readFileSync(list, 'utf8')) as Wanted[]
+    return entries.map((wanted) => packPart(service, wanted, distribution))
+  })
+  return Promise.all(packing)
 }

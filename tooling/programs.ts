@@ -15,8 +15,20 @@ export function hasProgram(name: string): boolean {
   return folders.some((folder) => existsSync(join(folder, name)))
 }
 
-/** `needs` maps a program, or an absolute path of a file, to the package that brings it. */
-export async function ensurePrograms(needs: Readonly<Record<string, string>>): Promise<void> {
+let lastCall: Promise<unknown> = Promise.resolve()
+let hasUpdated = false
+
+/**
+ * `needs` maps a program, or an absolute path of a file, to the package that brings it. Calls take
+ * turns, because a program's file exists before its installation has ended.
+ */
+export function ensurePrograms(needs: Readonly<Record<string, string>>): Promise<void> {
+  const call = lastCall.then(() => installMissing(needs))
+  lastCall = call.catch(() => undefined)
+  return call
+}
+
+async function installMissing(needs: Readonly<Record<string, string>>): Promise<void> {
   const isThere = (need: string) => (need.startsWith('/') ? existsSync(need) : hasProgram(need))
   const missing = Object.keys(needs).filter((need) => !isThere(need))
   if (missing.length === 0) return
@@ -41,14 +53,15 @@ const APT = ['flock', '/run/lock/cluster-os-lab', 'apt-get', '-q', '-o', 'DPkg::
 async function install(packages: string[]): Promise<void> {
   say(`installing ${packages.join(', ')}`)
   const options = { nothrow: true, env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' } }
-  const update = await $(options)`${APT} update`
+  const update = hasUpdated ? undefined : await $(options)`${APT} update`
+  hasUpdated ||= update?.exitCode === 0
   // Newer Debian has docker's client in a package of its own.
   const client = packages.includes('docker.io') && !hasProgram('docker') ? ['docker-cli'] : []
   const known = await $(options)`apt-cache show ${client}`
   const all = [...packages, ...(known.exitCode === 0 ? client : [])]
   const installed = await $(options)`${APT} install -y --no-install-recommends ${all}`
   if (installed.exitCode === 0) return
-  console.error(`${update.stderr}${installed.stdout}${installed.stderr}`.trimEnd())
+  console.error(`${update?.stderr ?? ''}${installed.stdout}${installed.stderr}`.trimEnd())
   throw new ClusterError('LAB', `apt-get could not install ${all.join(', ')}`, {
     hint: 'its output is printed above',
   })

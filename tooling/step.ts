@@ -27,6 +27,8 @@ export function say(text: string): void {
 export interface RunOptions {
   /** Lines of output that are shown as progress. The last lines are shown after a failure. */
   readonly progress?: RegExp
+  /** Precedes each line of progress, where several programs run at once. */
+  readonly label?: string
   readonly env?: Readonly<Record<string, string>>
   readonly hint?: string
 }
@@ -36,9 +38,10 @@ export async function run(command: readonly string[], options: RunOptions = {}):
   const env = { ...process.env, ...options.env }
   const child = spawn(program, words, { cwd: ROOT, env, stdio: ['ignore', 'pipe', 'pipe'] })
   const last: string[] = []
+  const label = options.label === undefined ? '' : `${options.label}: `
   for (const input of [child.stdout, child.stderr]) {
     createInterface({ input }).on('line', (line) => {
-      if (options.progress?.test(line) === true) say(`  ${line.trim()}`)
+      if (options.progress?.test(line) === true) say(`  ${label}${line.trim()}`)
       if (last.push(line) > LINES_KEPT) last.shift()
     })
   }

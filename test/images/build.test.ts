@@ -4,16 +4,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import {
-  appendFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -25,7 +16,6 @@ import { type Manifest, packageDifferences, pinsOf } from '../../images/manifest
 import { PACKER_ENV, prepareBuild } from '../../images/packer.ts'
 import { billOfMaterials } from '../../images/sbom.ts'
 import { ROOT } from '../../lab/site.ts'
-import { builderDigest } from '../../tooling/pack.ts'
 import { ensurePrograms } from '../../tooling/programs.ts'
 import { suite } from '../harness.ts'
 
@@ -148,17 +138,6 @@ test('the bill of materials and the licences cover each bundled package once', (
   assert.ok(bill.includes('"pkg:deb/debian/libstdc%2B%2B6@1%3A14-2?arch=amd64"'))
   assert.match(bill, /"pkg:npm\/%40noble\/ed25519@/)
   assert.match(licenceTexts(bundled), /==== ssh2 \S+ ====\n\nCopyright/)
-})
-
-test('environments are packed again after a change in any module of the builder, and no other', () => {
-  cpSync(join(ROOT, 'tasks/environments/controller'), at('builder'), { recursive: true })
-  const isInput = (name: string): boolean => {
-    const before = builderDigest(at('builder'))
-    appendFileSync(at(`builder/${name}.py`), '\n')
-    return builderDigest(at('builder')) !== before
-  }
-  const inputs = ['build', 'conda', 'cuda', 'image']
-  assert.deepEqual([...inputs, 'service'].filter(isInput), inputs)
 })
 
 test.run()

@@ -1,10 +1,11 @@
 // Earlier releases, built from this repository's history, and an operator who uses their commands.
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { type Lab, ROOT } from '../../lab/site.ts'
+import { cached, contentOf } from '../../tooling/cache.ts'
 import { $ } from '../../tooling/command.ts'
-import { ensurePrograms } from '../../tooling/programs.ts'
+import { ensureBuilderPrograms } from '../../tooling/pack.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
 export interface Release {
@@ -15,27 +16,36 @@ export interface Release {
 
 const commandOf = (checkout: string): string => join(checkout, 'agent/cluster-os.mjs')
 
-/** Built once, below .cache. */
+/** Built once, in the shared cache, with this checkout's node_modules. */
 export async function releasedCheckout(commit: string): Promise<Release> {
-  const folder = join(ROOT, '.cache/releases', commit)
-  const deb = join(folder, 'dist/cluster-os_0.1.0_amd64.deb')
-  if (existsSync(deb)) return { folder, deb }
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder, { recursive: true })
-  await $`git -C ${ROOT} archive ${commit} | tar -x -C ${folder}`
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
-  await $`${process.execPath} ${join(folder, 'agent/package.ts')}`
-  return { folder, deb }
+  const hash = (await $`git -C ${ROOT} rev-parse --verify ${`${commit}^{commit}`}`).stdout.trim()
+  const inputs = [hash, contentOf(join(ROOT, 'package-lock.json'))]
+  const folder = await cached(`releases/${hash.slice(0, 8)}`, inputs, async (to) => {
+    await $`git -C ${ROOT} archive ${hash} | tar -x -C ${to}`
+    // A copy, as this checkout may be deleted. Hard links need one file system.
+    const modules = `${join(ROOT, 'node_modules')}/.`
+    const copy = join(to, 'node_modules')
+    await $`cp -al ${modules} ${copy} || { rm -rf ${copy} && cp -a ${modules} ${copy}; }`
+    await $`${process.execPath} ${join(to, 'agent/package.ts')}`
+  })
+  const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
+    version: string
+  }
+  return { folder, deb: join(folder, `dist/cluster-os_${version}_amd64.deb`) }
 }
 
 /** An environment that the release has built from one of its own files. Gives the packed file. */
 export async function packedBy({ folder }: Release, name: string, file: string): Promise<string> {
-  const out = join(folder, 'dist', `${name}.env`)
-  if (existsSync(out)) return out
-  await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
-  const env = { ...process.env, XDG_CACHE_HOME: join(ROOT, '.cache') }
-  await $({ env })`${commandOf(folder)} env build ${name} ${join(folder, file)} --out ${out}`
-  return out
+  const inputs = [basename(folder), file, process.env['CONDA_CHANNEL_ALIAS'] ?? '']
+  const packed = await cached(`releases/${name}`, inputs, async (to) => {
+    await ensureBuilderPrograms()
+    // Its builder takes no locks, and may want another py-rattler: it gets a cache of its own.
+    const caches = join(folder, '.cache')
+    const words = ['env', 'build', name, join(folder, file), '--out', join(to, `${name}.env`)]
+    const env = { ...process.env, XDG_CACHE_HOME: caches }
+    await $({ env })`flock ${folder} ${commandOf(folder)} ${words}`
+  })
+  return join(packed, `${name}.env`)
 }
 
 /** The home of an operator, who runs the command of any checkout in it. */

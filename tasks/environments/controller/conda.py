@@ -11,6 +11,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
 import rattler
@@ -18,6 +19,7 @@ from cluster_os.system import Failure, log
 from rattler import exceptions
 
 from .common import sha256_of, without_credentials
+from .programs import locked
 
 ATTEMPTS = 3
 CACHE_DAYS = 30
@@ -36,13 +38,13 @@ def download(line: str, folder: Path) -> Path:
     if not re.fullmatch(r"[0-9a-f]{32}|[0-9a-f]{64}", expected):
         raise Failure(f"the channel lists no hash for {name}", True)
     path = folder / expected / name
-    if not (path.exists() and matches(path, expected)):
-        path.parent.mkdir(parents=True, exist_ok=True)
-        fetch(url, path)
-        if not matches(path, expected):
-            shutil.rmtree(path.parent)
-            raise Failure(f"wrong hash: {name} is not the file that the lock names", True)
-    os.utime(path.parent)
+    with locked(path.parent):
+        os.utime(path.parent)
+        if not (path.exists() and matches(path, expected)):
+            fetch(url, path)
+            if not matches(path, expected):
+                shutil.rmtree(path.parent)
+                raise Failure(f"wrong hash: {name} is not the file that the lock names", True)
     return path
 
 
@@ -105,10 +107,14 @@ def install(lines: list[str], prefix: Path, cache: Path, unpacked: Path) -> list
     except (exceptions.InstallerError, exceptions.ExtractError, exceptions.IoError) as error:
         raise Failure(f"the packages cannot be installed: {error}") from error
     for old in folder.glob("*"):
-        if time.time() - old.stat().st_mtime > CACHE_DAYS * 86400:
-            shutil.rmtree(old)
+        # Another build may remove it first.
+        with suppress(FileNotFoundError):
+            if time.time() - old.stat().st_mtime > CACHE_DAYS * 86400:
+                shutil.rmtree(old)
     urls = [without_credentials(line.partition("#")[0]) for line in lines]
-    return comments + [f"{url}#{sha256_of(path)}" for url, path in zip(urls, paths, strict=True)]
+    # A package's folder is named by the hash that `download` has checked.
+    sums = [path.parent.name if len(path.parent.name) == 64 else sha256_of(path) for path in paths]
+    return comments + [f"{url}#{digest}" for url, digest in zip(urls, sums, strict=True)]
 
 
 def copy_licences(unpacked: Path, folder: Path) -> None:

@@ -1,10 +1,13 @@
 """Runs the programs of a build, and installs the Python packages that the build itself needs."""
 
+import fcntl
+import os
 import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from cluster_os.system import Failure, log
@@ -39,16 +42,31 @@ def run(argv: Sequence[str | Path], what: str) -> None:
     raise Failure(f"{what}: {errors}", "No space left" not in output and ended.returncode > 0)
 
 
+@contextmanager
+def locked(folder: Path) -> Iterator[None]:
+    """Creates a folder of the cache, and keeps out other builds that share the cache."""
+    folder.mkdir(parents=True, exist_ok=True)
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        # NFS cannot lock a folder.
+        with suppress(OSError):
+            fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(descriptor)
+
+
 def install_tool(name: str, requirements: Path, folder: Path) -> None:
     """Installs hashed wheels into a folder of the cache, unless it has them."""
     installed = folder / "requirements.txt"
-    if installed.exists() and installed.read_text() == requirements.read_text():
-        return
-    log(f"installing {name}")
-    shutil.rmtree(folder, ignore_errors=True)
-    options = ["--require-hashes", "--only-binary=:all:", "--no-deps", f"--target={folder}"]
-    try:
-        run([sys.executable, "-m", "pip", *PIP_INSTALL, *options, "-r", requirements], name)
-    except Failure as error:
-        raise Failure(str(error)) from error
-    shutil.copyfile(requirements, installed)
+    with locked(folder.parent):
+        if installed.exists() and installed.read_text() == requirements.read_text():
+            return
+        log(f"installing {name}")
+        shutil.rmtree(folder, ignore_errors=True)
+        options = ["--require-hashes", "--only-binary=:all:", "--no-deps", f"--target={folder}"]
+        try:
+            run([sys.executable, "-m", "pip", *PIP_INSTALL, *options, "-r", requirements], name)
+        except Failure as error:
+            raise Failure(str(error)) from error
+        shutil.copyfile(requirements, installed)

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { unpackLicences } from '../../../images/packed-licences.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { readRecipe } from '../../../tasks/environments/commands/recipe.ts'
+import { CACHE_HOME } from '../../../tooling/paths.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
 import { makeChannel } from '../../lab/channel.ts'
@@ -13,7 +14,6 @@ import { buildWheel, commitAll, type Files, folderWith, git, project } from './p
 
 const test = suite('cli/environments/build', { timeoutMs: 600_000 })
 
-const CACHES = join(ROOT, '.cache')
 const channels = folderWith({})
 const LOCAL = { CONDA_CHANNEL_ALIAS: `file://${channels}` }
 
@@ -32,7 +32,7 @@ function build(files: Files, variables: object = LOCAL, folder = folderWith({}))
   const file = join(folderWith(files, folder), Object.keys(files)[0] ?? '')
   const out = join(folderWith({}), 'test.env')
   const words = [join(ROOT, 'agent/src/bin/cli.ts'), 'env', 'build', 'test', file, '--out', out]
-  const env = { ...process.env, XDG_CACHE_HOME: CACHES, ...variables }
+  const env = { ...process.env, XDG_CACHE_HOME: CACHE_HOME, ...variables }
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { env, encoding: 'utf8' })
   const read = (path: string): string => {
     assert.equal(status, 0, stderr)
@@ -107,7 +107,7 @@ function installPip(file: string) {
   const prefix = folderWith({})
   execFileSync('/usr/bin/python3', ['-m', 'venv', '--without-pip', prefix])
   const input = JSON.stringify(readRecipe(file, { replacements: [], cuda: '', note: () => {} }))
-  const words = ['-Bc', INSTALL, prefix, join(CACHES, 'cluster-os/environments')]
+  const words = ['-Bc', INSTALL, prefix, join(CACHE_HOME, 'cluster-os/environments')]
   const options = { cwd: join(ROOT, 'tasks/environments'), input, encoding: 'utf8' } as const
   const output = execFileSync('/usr/bin/python3', words, { ...options, stdio: 'pipe' })
   return {

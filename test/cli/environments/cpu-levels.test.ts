@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { ROOT } from '../../../lab/site.ts'
+import { CACHE_HOME } from '../../../tooling/paths.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
 import { ensurePythonTools } from '../../python-tools.ts'
@@ -10,14 +11,13 @@ import { folderWith } from './projects.ts'
 
 const test = suite('cli/environments/cpu-levels', { campaign: true, timeoutMs: 900_000 })
 
-const CACHES = join(ROOT, '.cache')
 const SOLVE = `import json, pathlib, sys
 from controller.solver import solve
 print(*solve(json.loads(sys.argv[1]), pathlib.Path(sys.argv[2])), sep="\\n")`
 
 async function solve(level: number, ...specs: string[]): Promise<string> {
   const recipe = { channels: ['conda-forge'], specs, cuda: '0', cpu_level: level }
-  const words = ['-Bc', SOLVE, JSON.stringify(recipe), join(CACHES, 'cluster-os/environments')]
+  const words = ['-Bc', SOLVE, JSON.stringify(recipe), join(CACHE_HOME, 'cluster-os/environments')]
   const env = { ...process.env, PYTHONPATH: `${await ensurePythonTools()}:../lib` }
   const cwd = join(ROOT, 'tasks/environments')
   const { stdout, stderr } = spawnSync('/usr/bin/python3', words, { cwd, env, encoding: 'utf8' })
@@ -29,7 +29,7 @@ function build(text: string, level: string) {
   const words = ['env', 'build', 'test', 'e.yml', '--out', 'e.env', '--cpu-level', level]
   const options = {
     cwd,
-    env: { ...process.env, XDG_CACHE_HOME: CACHES },
+    env: { ...process.env, XDG_CACHE_HOME: CACHE_HOME },
     encoding: 'utf8',
   } as const
   return {
