@@ -98,9 +98,7 @@ function makeSuite(
     const bounded = (hook: Body, what: string) => withLimit(hook, timeoutMs, what)
     prepared ??= inOrder(hooks.before, (hook) => bounded(hook, 'before'))
     const errors: unknown[] = []
-    const attempt = async (work: () => Promise<void>) => {
-      await work().catch((error: unknown) => errors.push(error))
-    }
+    const attempt = (work: () => Promise<void>) => work().catch((error) => errors.push(error))
     await attempt(() => prepared as Promise<void>)
     if (errors.length === 0) {
       await attempt(() => inOrder(hooks.beforeEach, (hook) => bounded(hook, 'before.each')))
@@ -143,17 +141,19 @@ function makeSuite(
       }),
     skip: (test: string, reason: string) =>
       report({ event: 'skip', suite: name, name: test, reason }),
-    before: Object.assign((hook: Body) => void hooks.before.push(hook), {
-      each: (hook: Body) => void hooks.beforeEach.push(hook),
-    }),
-    after: Object.assign((hook: Body) => void hooks.after.push(hook), {
-      each: (hook: Body) => void hooks.afterEach.push(hook),
-    }),
+    before: hookAdder(hooks.before, hooks.beforeEach),
+    after: hookAdder(hooks.after, hooks.afterEach),
     run: () => {
       unrun.delete(name)
       inner.run()
       if (running === 0) finishFile()
     },
+  })
+}
+
+function hookAdder(once: Body[], each: Body[]): Suite['before'] {
+  return Object.assign((hook: Body) => void once.push(hook), {
+    each: (hook: Body) => void each.push(hook),
   })
 }
 

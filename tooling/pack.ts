@@ -51,13 +51,15 @@ const waiting: (() => void)[] = []
 
 /** Runs `build` when fewer than MAX_BUILDS others do. */
 async function inTurn(build: () => Promise<void>): Promise<void> {
-  while (running >= MAX_BUILDS) await new Promise<void>((resolve) => waiting.push(resolve))
-  running++
+  if (running < MAX_BUILDS) running++
+  else await new Promise<void>((resolve) => waiting.push(resolve))
   try {
     await build()
   } finally {
-    running--
-    waiting.shift()?.()
+    // The next one takes over this turn.
+    const next = waiting.shift()
+    if (next === undefined) running--
+    else next()
   }
 }
 

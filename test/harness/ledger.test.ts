@@ -268,11 +268,12 @@ test('the random plays keep the seed that their limit was set for', () => {
   assert.equal(seedFor({ file: 'test/lab/random.test.ts', trial: '' }, 99), 7)
 })
 
+const bench = (...args: string[]) => run(['test/bench/trials/bench.ts', 'sizes', ...args])
+
 test('a measurement replaces its row of the page, and is not recorded', () => {
   const file = 'test/cluster/sim/shared.test.ts'
   write(file, trialFile('reportCounts({ nodes: Number(process.env.NODES) })'))
   write(PAGE, '| a thousand members | old |\n| other | old |\n\nText.\n')
-  const bench = (...args: string[]) => run(['test/bench/trials/bench.ts', 'sizes', ...args])
   assert.equal(bench('1000 10000', '--write').status, 0)
   assert.match(
     read(PAGE),

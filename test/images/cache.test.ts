@@ -49,11 +49,12 @@ test('processes at the same time make a result once', async () => {
   assert.equal(readFileSync(join(top, 'count'), 'utf8'), 'x')
 })
 
+const fail = async (folder: string): Promise<void> => {
+  await writeFile(join(folder, 'half'), '')
+  throw new Error('interrupted')
+}
+
 test('after a failure the next call starts with an empty folder', async () => {
-  const fail = async (folder: string): Promise<void> => {
-    await writeFile(join(folder, 'half'), '')
-    throw new Error('interrupted')
-  }
   await assert.rejects(cached('d', 1, fail, top), /interrupted/)
   const folder = await cached('d', 1, (to) => writeFile(join(to, 'whole'), ''), top)
   assert.ok(existsSync(join(folder, 'whole')) && !existsSync(join(folder, 'half')))
@@ -76,8 +77,12 @@ test("the builder's digest covers its modules, launchers and tools, and not the 
 
 test("a download's digest covers its program and the module that it runs", () => {
   const inputs = ['kubernetes/k3s/pack', 'kubernetes/controller/k3s_release.py']
-  const digest = (): string => programDigest('kubernetes', 'k3s/pack', tasks)
-  assert.deepEqual(inputsAmong([...inputs, 'kubernetes/site.yml'], digest), inputs)
+  assert.deepEqual(
+    inputsAmong([...inputs, 'kubernetes/site.yml'], () =>
+      programDigest('kubernetes', 'k3s/pack', tasks),
+    ),
+    inputs,
+  )
 })
 
 test.run()

@@ -16,7 +16,6 @@ import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { portTests } from './acceptance/ports.ts'
 import { assertNothingPending } from './costs.ts'
-import { selftest } from './health.ts'
 
 const test = labSuite('lab/all-services', { timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
@@ -24,8 +23,7 @@ const lab = new ServicesLab()
 test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
 
-test('the whole selftest passes, and status names the hub', async () => {
-  assert.doesNotMatch(await selftest(lab.node), /^skipped/m)
+test('a new cluster becomes healthy, and status names the hub', async () => {
   assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
   assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })

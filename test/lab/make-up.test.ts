@@ -36,7 +36,7 @@ const log = (): string => readFileSync(join(COPY, '.cache/lab/up.log'), 'utf8')
 
 /** Each packed environment in the cache, with the time when it was written. */
 const packed = (): string[] =>
-  globSync('cluster-os-build/*/*.env', { cwd: CACHES })
+  globSync('cluster-os-build/packed/*/*.env', { cwd: CACHES })
     .map((file) => `${file} ${statSync(join(CACHES, file)).mtimeMs}`)
     .toSorted()
 

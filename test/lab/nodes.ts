@@ -1,6 +1,7 @@
 // Nodes for tests: the lab's own node description, driven by testcontainers. Every call makes a lab
 // of its own (network, keys, inventory) and takes it down again; what a killed test process leaves
-// is removed by the next one. Under LAB=NAME the lab stays, and replaces an earlier one of that name.
+// is removed by the next one. Under LAB=NAME the lab stays, and replaces an earlier one of that
+// name.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { GenericContainer, type StartedTestContainer } from 'testcontainers'

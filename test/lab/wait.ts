@@ -1,5 +1,5 @@
-// The one way in which a lab test waits. A wait has no deadline: it fails after three minutes without
-// progress, so a slow machine passes and a stuck cluster fails soon.
+// The one way in which a lab test waits. A wait has no deadline: it fails after three minutes
+// without progress, so a slow machine passes and a stuck cluster fails soon.
 import { setTimeout as sleep } from 'node:timers/promises'
 
 const STALL_MS = 180_000

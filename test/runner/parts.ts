@@ -35,10 +35,11 @@ export function runScript(script: string, args: readonly string[], passes = 0): 
 export const prepareLabs = (...args: string[]): Promise<Outcome> =>
   runScript('test/lab/prepare.ts', args)
 
+const runUnit = (file: string): Promise<Outcome> =>
+  runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS })
+
 export function unitTests(): Promise<Part> {
-  const run = (file: string): Promise<Outcome> =>
-    runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS })
-  return part('unit tests', () => inLanes(testFiles(join(ROOT, 'test')), LANES, run))
+  return part('unit tests', () => inLanes(testFiles(join(ROOT, 'test')), LANES, runUnit))
 }
 
 /** `name` selects tests by words of their title. */

@@ -1,5 +1,5 @@
-// Runs one test file in a process of its own. A file is red when a test failed, when it ended with a
-// code, without its report's last line or beyond its limit, and when it executed nothing.
+// Runs one test file in a process of its own. A file is red when a test failed, when it ended with
+// a code, without its report's last line or beyond its limit, and when it executed nothing.
 import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { constants, tmpdir } from 'node:os'

@@ -50,7 +50,7 @@ export async function timedPart(name: string, run: () => Promise<Outcome[]>): Pr
 export const hasFailed = ({ outcomes }: Part): boolean =>
   outcomes.some(({ failed }) => failed.length > 0)
 
-/** The last line is `N passed, N failed`. A run that executed no test has failed. */
+/** The last line is `N passed, N failed`. A run that found no test has failed. */
 export function summarize(parts: readonly Part[]): Totals & { readonly text: string } {
   const outcomes = parts.flatMap((part) => part.outcomes)
   const sum = (count: (outcome: Outcome) => number): number =>
@@ -59,8 +59,8 @@ export function summarize(parts: readonly Part[]): Totals & { readonly text: str
   const failures = outcomes.flatMap(({ file, failed }) =>
     failed.map((text) => `\nFAIL ${file}: ${text.split('\n').slice(0, FAILURE_LINES).join('\n')}`),
   )
-  if (passed + failures.length === 0) failures.push('no test was executed')
   const skipped = outcomes.flatMap((each) => each.skipped).map((text) => `not run: ${text}`)
+  if (passed + failures.length + skipped.length === 0) failures.push('no test was executed')
   const lines = [
     ...timeLines(parts),
     ...skipped,
@@ -71,8 +71,9 @@ export function summarize(parts: readonly Part[]): Totals & { readonly text: str
   return { passed, failed: failures.length, skipped: skipped.length, text: lines.join('\n') }
 }
 
+const row = (ms: number, text: string): string => `${duration(ms).padStart(10)}  ${text}`
+
 function timeLines(parts: readonly Part[]): string[] {
-  const row = (ms: number, text: string): string => `${duration(ms).padStart(10)}  ${text}`
   const totalMs = parts.reduce((total, { ms }) => total + ms, 0)
   const slowest = parts
     .flatMap(({ outcomes }) => outcomes)

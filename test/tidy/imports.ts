@@ -53,9 +53,10 @@ const BUILD_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   tooling: ['lab', 'images'],
 }
 
+const topOf = (path: string): string => path.split('/')[0] ?? ''
+
 /** lab/ and images/ do not import each other, and tooling/, which they share, imports neither. */
 export function buildFolders(files: readonly SourceFile[]): Finding[] {
-  const topOf = (path: string): string => path.split('/')[0] ?? ''
   return files.filter(isTypeScript).flatMap((file) => {
     const { path } = file
     const forbidden = BUILD_FOLDERS[topOf(path)]

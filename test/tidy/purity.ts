@@ -65,7 +65,7 @@ function impureImport(node: Node): string | undefined {
 }
 
 /** The places that may wait: the runner's own limits, and tests on real nodes. */
-const MAY_SLEEP = /^test\/(?:lab\/|bench\/|fixtures\/|harness\.ts$|run\.ts$)/
+const MAY_SLEEP = /^test\/(?:lab\/|bench\/|fixtures\/|harness\.ts$|runner\/)/
 
 /** Tests get a clock of their own and do not wait. */
 export function sleeps(files: readonly SourceFile[]): Finding[] {

@@ -82,10 +82,12 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
   await takeTurns(lab.nodes.map(on))
   await assertStartedOnce(survivors, [byMain, byBackfill, queued])
   await untilHealthy(victim)
-  assert.match(await selftest(victim), /allreduce of 3 ranks/)
+  const rows = await selftest(victim)
+  assert.match(rows, /allreduce of 3 ranks/)
+  assert.doesNotMatch(rows, /^skipped/m)
 }
 
 export function deathTests(test: Suite, lab: ServicesLab): void {
-  test("SLURM's leader dies and returns: jobs elsewhere go on, and the selftest passes", async () =>
+  test("SLURM's leader dies and returns: jobs elsewhere go on, and the whole selftest passes", async () =>
     surviveDeath(lab, await leaderOf(lab, 'slurm')))
 }

@@ -1,6 +1,6 @@
 // The history checker: clients write files, submit jobs and create Kubernetes objects while the
-// cluster is broken. All that was acknowledged must be there at the end, no read of a home is stale,
-// each job runs once, `status` is not wrongly healthy, and every node takes work again.
+// cluster is broken. All that was acknowledged must be there at the end, no read of a home is
+// stale, each job runs once, `status` is not wrongly healthy, and every node takes work again.
 import assert from 'node:assert/strict'
 import type { TestNode } from '../nodes.ts'
 import { type Acknowledged, Clients } from './clients.ts'
