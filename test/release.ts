@@ -4,12 +4,12 @@
 //   node test/release.ts [STAGE...]
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { listContainers, removeRuns } from '../lab/containers.ts'
 import { ensureDaemon } from '../lab/daemon.ts'
 import { labNamed, ROOT } from '../lab/site.ts'
 import { type Progress, progressOf, STAGES, type Stage, stagesLeft } from './runner/gate.ts'
-import { LAB_LIMIT_SECONDS, part, prepareLabs } from './runner/parts.ts'
+import { LAB_LIMIT_SECONDS, part, prepareLabs, smallLabs, VERIFY_LABS } from './runner/parts.ts'
 import { inLanes, runFile } from './runner/run-file.ts'
 import { duration, hasFailed, type Outcome, type Part, summarize } from './runner/summary.ts'
 
@@ -32,6 +32,7 @@ async function runStage({
   files,
   withCampaign = [],
   cluster,
+  hasSmallLabs = false,
   lanes = 1,
 }: Stage): Promise<Part> {
   // A cluster with all services starves any lab beside it.
@@ -44,7 +45,9 @@ async function runStage({
       env: { LAB: cluster ? LAB : '', CAMPAIGN: withCampaign.includes(file) ? '1' : '' },
     })
   return part(name, async () => {
-    if (lanes > 1) return inLanes([...withCampaign, ...files], lanes, run)
+    const small = hasSmallLabs ? smallLabs().filter((path) => !VERIFY_LABS.includes(path)) : []
+    const all = [...withCampaign, ...files, ...small.map((path) => basename(path, '.test.ts'))]
+    if (lanes > 1) return inLanes([...new Set(all)], lanes, run)
     const outcomes: Outcome[] = []
     for (const file of [...files, ...withCampaign]) {
       if (outcomes.every(({ failed }) => failed.length === 0)) outcomes.push(await run(file))

@@ -7,11 +7,13 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { testFiles } from './runner/files.ts'
 import {
+  ALL_SERVICES,
   LAB_LIMIT_SECONDS,
   LANES,
-  labTests,
   part,
   prepareLabs,
+  runLabs,
+  smallLabs,
   UNIT_LIMIT_SECONDS,
 } from './runner/parts.ts'
 import { inLanes, runFile } from './runner/run-file.ts'
@@ -32,7 +34,11 @@ delete process.env['TEST_TOTALS']
 async function runParts(): Promise<Part[]> {
   if (values.lab && positionals.length === 0) {
     const prepared = await part('lab images and environments', async () => [await prepareLabs()])
-    return [prepared, ...(await labTests(values.name))]
+    return [
+      prepared,
+      await part('all services', () => runLabs([ALL_SERVICES], 1, values.name)),
+      await part('small labs', () => runLabs(smallLabs(), LANES, values.name)),
+    ]
   }
   const isLab = values.lab || positionals.some((path) => /(?:^|\/)test\/lab(?:\/|$)/.test(path))
   const paths = positionals.length > 0 ? positionals : ['test']

@@ -4,6 +4,7 @@ import type { CommandContext } from '../../agent/src/engine/api/context.ts'
 import type { ExecutorRequest } from '../../agent/src/engine/executor/launch.ts'
 import { makePaint } from '../../agent/src/engine/output/color.ts'
 import { Secrets } from '../../agent/src/engine/vault/redaction.ts'
+import './remember-keys.ts'
 
 export interface Called {
   /** Undefined when an error ended it. */

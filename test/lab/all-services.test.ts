@@ -4,16 +4,13 @@
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { dumpTests } from './acceptance/accounting.ts'
-import { backupTests } from './acceptance/backups.ts'
-import { firstLessonTests } from './acceptance/classroom.ts'
-import { copiedScriptTests } from './acceptance/copied-scripts.ts'
-import { dailyWorkTests } from './acceptance/daily-work.ts'
+import { restoreTests } from './acceptance/backups.ts'
 import { deathTests } from './acceptance/deaths.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { homeTests } from './acceptance/homes.ts'
-import { jobTests } from './acceptance/jobs.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
+import { firstLessonTests } from './acceptance/lesson.ts'
 import { portTests } from './acceptance/ports.ts'
 import { assertNothingPending } from './costs.ts'
 
@@ -30,14 +27,11 @@ test('a new cluster becomes healthy, and status names the hub', async () => {
 
 portTests(test, lab)
 environmentTests(test, lab)
-jobTests(test, lab)
 dumpTests(test, lab)
-dailyWorkTests(test, lab)
-copiedScriptTests(test, lab)
 homeTests(test, lab)
 kubernetesTests(test, lab)
 firstLessonTests(test, lab)
-backupTests(test, lab)
+restoreTests(test, lab)
 deathTests(test, lab)
 
 test('at the end, a dry run of all roles would change nothing', async () => {

@@ -1,7 +1,5 @@
 // Starts Docker, and builds the node images, the packed environments and the package, so that labs
 // which run side by side do not both try to.
-//
-//   node test/lab/prepare.ts [--without-package]
 import { ensurePackage } from '../../lab/agents.ts'
 import { ensureDaemon } from '../../lab/daemon.ts'
 import { DEFAULT_BASE, ensureImage, SERVICES_BASE } from '../../lab/image.ts'
@@ -13,5 +11,4 @@ async function ensureImages(): Promise<void> {
   await Promise.all([DEFAULT_BASE, SERVICES_BASE].map((base) => ensureImage(base)))
 }
 
-await Promise.all([ensureImages(), packedForLab(servicesOf('all'))])
-if (!process.argv.includes('--without-package')) await ensurePackage()
+await Promise.all([ensureImages(), packedForLab(servicesOf('all')), ensurePackage()])

@@ -8,6 +8,8 @@ export interface Stage {
   readonly withCampaign?: readonly string[]
   /** Its files use the gate's one cluster, one after the other. Without it, each makes its own. */
   readonly cluster?: 'creates' | 'uses'
+  /** It also runs the small labs that `make verify` leaves out. */
+  readonly hasSmallLabs?: boolean
   /** How many of its files run at a time. */
   readonly lanes?: number
 }
@@ -19,7 +21,8 @@ export const STAGES: readonly Stage[] = [
   { name: 'recovery', files: ['release/recovery'], cluster: 'uses' },
   {
     name: 'labs',
-    withCampaign: ['slurm-faults', 'tunnels'],
+    withCampaign: ['tunnels'],
+    hasSmallLabs: true,
     files: ['release/operate', 'release/logins'],
     lanes: 2,
   },

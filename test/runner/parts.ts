@@ -11,7 +11,17 @@ export const LANES = 2
 export const UNIT_LIMIT_SECONDS = 900
 export const LAB_LIMIT_SECONDS = 4200
 /** It starves any lab beside it, so it runs alone. */
-const ALL_SERVICES = join(ROOT, 'test/lab/all-services.test.ts')
+export const ALL_SERVICES = join(ROOT, 'test/lab/all-services.test.ts')
+/** The small labs that `make verify` has time for. The release gate runs the others. */
+export const VERIFY_LABS = [
+  'modules',
+  'elections',
+  'services',
+  'hostile',
+  'check',
+  'snapshots',
+].map((name) => join(ROOT, `test/lab/${name}.test.ts`))
+const SLOWEST_UNITS = ['cluster/services/pytest', 'plain/local', 'engine/playbook/oracle']
 
 export async function part(name: string, run: () => Promise<Outcome[]>): Promise<Part> {
   console.log(`== ${name}`)
@@ -32,24 +42,24 @@ export function runScript(script: string, args: readonly string[], passes = 0): 
   })
 }
 
-export const prepareLabs = (...args: string[]): Promise<Outcome> =>
-  runScript('test/lab/prepare.ts', args)
+export const prepareLabs = (): Promise<Outcome> => runScript('test/lab/prepare.ts', [])
 
-const runUnit = (file: string): Promise<Outcome> =>
-  runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS })
+/** The labs of test/lab but for that with all services. */
+export const smallLabs = (): string[] =>
+  testFiles(join(ROOT, 'test/lab')).filter((file) => file !== ALL_SERVICES)
 
-export function unitTests(): Promise<Part> {
-  return part('unit tests', () => inLanes(testFiles(join(ROOT, 'test')), LANES, runUnit))
+/** The unit tests. The slowest files start first, so that no lane is idle at the end. */
+export function unitTests(): Promise<Outcome[]> {
+  const first = SLOWEST_UNITS.map((name) => join(ROOT, `test/${name}.test.ts`))
+  const files = [...new Set([...first, ...testFiles(join(ROOT, 'test'))])]
+  // `make check` runs that one.
+  const others = files.filter((file) => file !== join(ROOT, 'test/tidy.test.ts'))
+  return inLanes(others, LANES, (file) => runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS }))
 }
 
 /** `name` selects tests by words of their title. */
-export async function labTests(name = ''): Promise<Part[]> {
-  const options = { name, limitSeconds: LAB_LIMIT_SECONDS }
-  const small = testFiles(join(ROOT, 'test/lab')).filter((file) => file !== ALL_SERVICES)
-  return [
-    await part('all services', async () => [
-      await runFile(ALL_SERVICES, { ...options, showsTests: true }),
-    ]),
-    await part('small labs', () => inLanes(small, LANES, (file) => runFile(file, options))),
-  ]
+export function runLabs(files: readonly string[], lanes: number, name = ''): Promise<Outcome[]> {
+  return inLanes(files, lanes, (file) =>
+    runFile(file, { name, limitSeconds: LAB_LIMIT_SECONDS, showsTests: file === ALL_SERVICES }),
+  )
 }

@@ -18,6 +18,7 @@ import restic
 import restore
 import save
 import service
+from cheap_key import replace_key
 from cluster_os.system import run, write_file
 from cluster_os.view import Node, View
 from jobs import Jobs
@@ -106,6 +107,7 @@ def empty_repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
         pytest.fail(f"these tests mount disks, and need root: {os.strerror(ctypes.get_errno())}")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
     by_hand("init", repository=(folder := tmp_path_factory.mktemp("repository")))
+    replace_key(folder, by_hand("cat", "masterkey", repository=folder), "secret")
     return folder
 
 

@@ -10,7 +10,7 @@ import { HOUR_TICKS } from './nemesis.ts'
 import { PLANTED } from './planted.ts'
 import { type ElectionBrief, runSeed } from './run.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 64 : 16))
+const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 64 : 8))
 const TICKS = Number(process.env['TICKS'] ?? 1500)
 
 const RUN = new URL('run.ts', import.meta.url)

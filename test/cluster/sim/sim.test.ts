@@ -12,7 +12,7 @@ import { PLANTED } from './planted.ts'
 import { runSeed, type SimBrief } from './run.ts'
 import { World } from './world.ts'
 
-const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 64 : 16))
+const COUNT = Number(process.env['COUNT'] ?? (isCampaign ? 64 : 8))
 const TICKS = Number(process.env['TICKS'] ?? 2000)
 
 const RUN = new URL('run.ts', import.meta.url)

@@ -23,6 +23,15 @@ async function assertRestores(lab: ServicesLab): Promise<void> {
   assert.equal(await lab.as('demo', script, lab.nodes[2]), 'chapter one')
 }
 
+export function restoreTests(test: Suite, lab: ServicesLab): void {
+  test('backup: demo restores a deleted file on another node', async () => {
+    await addDisk(lab.nodes[1], 'usb', 4000)
+    await lab.as('demo', 'mkdir -p thesis; echo chapter one >thesis/one.tex')
+    assert.match(await lab.operate(`backup setup ${USB_TARGET}`), /^backed up \d+ files/m)
+    await assertRestores(lab)
+  })
+}
+
 export function backupTests(test: Suite, lab: ServicesLab): void {
   test('backup: demo restores a deleted file, and a folder without overwriting', async () => {
     await addDisk(lab.nodes[1], 'usb', 4000)

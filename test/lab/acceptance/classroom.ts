@@ -11,30 +11,24 @@ import { lessonTests } from './lesson.ts'
 import { follow, importClass, PASSWORD, save } from './students.ts'
 
 const STUDENTS = 30
-const FEW_STUDENTS = 3
 const CHANGED_PASSWORD = 'another one'
 
 let links: string[] = []
 
-/** A small class, and a lesson. */
-export function firstLessonTests(test: Suite, lab: ServicesLab): void {
-  invitationTests(test, lab, FEW_STUDENTS)
-  lessonTests(test, lab, CHANGED_PASSWORD)
-}
-
 export function classroomTests(test: Suite, lab: ServicesLab): void {
-  invitationTests(test, lab, STUDENTS)
+  invitationTests(test, lab)
+  lessonTests(test, lab, CHANGED_PASSWORD)
   firstMinutesTests(test, lab, CHANGED_PASSWORD)
   keyTests(test, lab)
   refusalTests(test, lab)
 }
 
-function invitationTests(test: Suite, lab: ServicesLab, count: number): void {
-  test(`class: one command imports ${count} students`, async () => {
+function invitationTests(test: Suite, lab: ServicesLab): void {
+  test('class: one command imports thirty students', async () => {
     await lab.operate('user add teacher --groups class,class-teachers')
-    links = await importClass(lab, count)
-    assert.equal(new Set(links).size, count)
-    const last = `student.${count - 1}`
+    links = await importClass(lab, STUDENTS)
+    assert.equal(new Set(links).size, STUDENTS)
+    const last = `student.${STUDENTS - 1}`
     const job = await lab.as(last, 'srun sh -c "id -Gn; pwd"')
     assert.equal(job, `${last} class\n/shared/home/${last}`)
   })

@@ -31,7 +31,7 @@ print(end.returncode, end.stderr)`
     assert.equal((await runCell(node, 'kubernetes', cell)).trim(), '0')
   }
 
-export function homeTests(test: Suite, lab: ServicesLab): void {
+export function podHomeTests(test: Suite, lab: ServicesLab): void {
   test('homes: a pod and three nodes take turns at files, and each reads the last write', async () => {
     try {
       // The first runner makes the folder, so the pod runs before the turns begin.
@@ -40,6 +40,11 @@ export function homeTests(test: Suite, lab: ServicesLab): void {
       await runCell(lab.node, 'kubernetes', 'pass', false)
     }
   })
+}
+
+export function homeTests(test: Suite, lab: ServicesLab): void {
+  test('homes: three nodes take turns at files, and each reads the last write', () =>
+    takeTurns(lab.nodes.map(on)))
 
   test('homes: a file that is replaced while it is open stays readable, and opens as the new one', async () => {
     const [writer, reader] = lab.nodes

@@ -5,6 +5,7 @@ import type { Suite } from '../../harness.ts'
 import { inBrowser, logIn, screenshot, stopNotebook } from '../browser.ts'
 import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
+import { follow, importClass, PASSWORD, save } from './students.ts'
 
 const COURSE = '/shared/groups/class'
 const HOME = '/shared/home/student.0'
@@ -81,6 +82,45 @@ async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
   assert.deepEqual(foreign, [])
 }
 
+/** From the start form to a job that the handout's exercise submits in a pod's terminal. */
+async function doExercise(lab: ServicesLab, page: Page): Promise<void> {
+  await lab.node.read(`rm -rf ${HOME}/week1`)
+  const repo = `${COURSE}/handouts/week1`
+  const query = new URLSearchParams({ repo, branch: 'main', urlpath: 'lab/tree/week1?reset' })
+  await page.goto(`/hub/user-redirect/git-pull?${query.toString()}`)
+  await until('the form shows what is free', async () => {
+    await page.reload()
+    const outlook = await page.textContent('[for=size1] [data-place=kubernetes]')
+    return /starts now.*Free in SLURM: 3 CPUs/s.test(
+      `${outlook} ${await page.textContent('#free')}`,
+    )
+  })
+  await screenshot(page, 'start.png', true)
+  await page.getByRole('button', { name: 'Start' }).click()
+  await page.locator('.jp-DirListing-item', { hasText: 'exercise.sh' }).waitFor()
+  await untilShown(page, '#jp-main-statusbar', /Mem:\s*\d/)
+  await page.locator('.jp-SideBar [title=Git]').waitFor()
+  await page.locator('.jp-LauncherCard', { hasText: 'VS Code' }).waitFor()
+  await screenshot(page, 'lab.png')
+  await workInTerminal(lab, page)
+}
+
+/** The shortest lesson, with a class of its own. */
+export function firstLessonTests(test: Suite, lab: ServicesLab): void {
+  test('lesson: an invited student sets a password, pulls a handout, and submits a job from a pod', async () => {
+    await lab.operate('user add teacher --groups class,class-teachers')
+    const [link] = await importClass(lab, 1)
+    await publishHandout(lab)
+    await inBrowser(async (browser) => {
+      const page = await follow(browser, link)
+      await save(page, { password: PASSWORD, again: PASSWORD })
+      await doExercise(lab, page)
+      await stopNotebook(page)
+    })
+    await lab.node.read('scancel --name later')
+  })
+}
+
 /** While the class exists, and student.0 has this password. */
 export function lessonTests(test: Suite, lab: ServicesLab, password: string): void {
   test('lesson: members share a folder, and only teachers write the handouts', async () => {
@@ -102,26 +142,8 @@ export function lessonTests(test: Suite, lab: ServicesLab, password: string): vo
 
   test('lesson: a student pulls a handout, submits a job from a pod, finds it, and opens VS Code', () =>
     inBrowser(async (browser) => {
-      await lab.node.read(`rm -rf ${HOME}/week1`)
       const page = await logIn(browser, lab.hubUrl, 'student.0', password)
-      const repo = `${COURSE}/handouts/week1`
-      const query = new URLSearchParams({ repo, branch: 'main', urlpath: 'lab/tree/week1?reset' })
-      await page.goto(`/hub/user-redirect/git-pull?${query.toString()}`)
-      await until('the form shows what is free', async () => {
-        await page.reload()
-        const outlook = await page.textContent('[for=size1] [data-place=kubernetes]')
-        return /starts now.*Free in SLURM: 3 CPUs/s.test(
-          `${outlook} ${await page.textContent('#free')}`,
-        )
-      })
-      await screenshot(page, 'start.png', true)
-      await page.getByRole('button', { name: 'Start' }).click()
-      await page.locator('.jp-DirListing-item', { hasText: 'exercise.sh' }).waitFor()
-      await untilShown(page, '#jp-main-statusbar', /Mem:\s*\d/)
-      await page.locator('.jp-SideBar [title=Git]').waitFor()
-      await page.locator('.jp-LauncherCard', { hasText: 'VS Code' }).waitFor()
-      await screenshot(page, 'lab.png')
-      await workInTerminal(lab, page)
+      await doExercise(lab, page)
       await lab.as('student.1', `echo ours >>${COURSE}/common/notes`)
       await page.goto(`/user/student.0/vscode/?folder=${HOME}/week1`)
       await page.locator('.explorer-item', { hasText: 'exercise.sh' }).waitFor()

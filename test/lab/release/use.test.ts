@@ -3,11 +3,14 @@ import { labSuite } from '../../harness.ts'
 import { historyTests, limitTests } from '../acceptance/accounting.ts'
 import { assignmentTests } from '../acceptance/assignment.ts'
 import { classroomTests } from '../acceptance/classroom.ts'
+import { copiedScriptTests } from '../acceptance/copied-scripts.ts'
 import { crowdTests } from '../acceptance/crowd.ts'
+import { dailyWorkTests } from '../acceptance/daily-work.ts'
 import { dataSetTests } from '../acceptance/data-sets.ts'
 import { healthTests } from '../acceptance/health.ts'
+import { podHomeTests } from '../acceptance/homes.ts'
 import { hubProxyTests } from '../acceptance/hub-settings.ts'
-import { jobOptionTests } from '../acceptance/jobs.ts'
+import { jobOptionTests, jobTests } from '../acceptance/jobs.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
 import { notebookTests } from '../acceptance/notebooks.ts'
 import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
@@ -21,6 +24,10 @@ const lab = new ServicesLab()
 test.before(() => lab.start('all', addReleaseDisk))
 test.after(() => lab.cluster.started.remove())
 
+jobTests(test, lab)
+dailyWorkTests(test, lab)
+copiedScriptTests(test, lab)
+podHomeTests(test, lab)
 historyTests(test, lab)
 limitTests(test, lab)
 jobOptionTests(test, lab)
