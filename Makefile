@@ -34,7 +34,7 @@ test: setup
 test-cluster: setup
 	@$(RUNTIME) test/run.ts --lab $(if $(NAME),--name "$$NAME") $(FILE)
 
-# verify: run check, test and test-cluster, and print their times
+# verify: run check, test and the cluster with all services, and print their times
 verify: setup
 	@$(RUNTIME) test/verify.ts
 

@@ -9,7 +9,7 @@ import { listContainers, removeRuns } from '../lab/containers.ts'
 import { ensureDaemon } from '../lab/daemon.ts'
 import { labNamed, ROOT } from '../lab/site.ts'
 import { type Progress, progressOf, STAGES, type Stage, stagesLeft } from './runner/gate.ts'
-import { LAB_LIMIT_SECONDS, part, prepareLabs, smallLabs, VERIFY_LABS } from './runner/parts.ts'
+import { LAB_LIMIT_SECONDS, part, prepareLabs, smallLabs } from './runner/parts.ts'
 import { inLanes, runFile } from './runner/run-file.ts'
 import { duration, hasFailed, type Outcome, type Part, summarize } from './runner/summary.ts'
 
@@ -45,11 +45,11 @@ async function runStage({
       env: { LAB: cluster ? LAB : '', CAMPAIGN: withCampaign.includes(file) ? '1' : '' },
     })
   return part(name, async () => {
-    const small = hasSmallLabs ? smallLabs().filter((path) => !VERIFY_LABS.includes(path)) : []
+    const small = hasSmallLabs ? smallLabs() : []
     const all = [...withCampaign, ...files, ...small.map((path) => basename(path, '.test.ts'))]
     if (lanes > 1) return inLanes([...new Set(all)], lanes, run)
     const outcomes: Outcome[] = []
-    for (const file of [...files, ...withCampaign]) {
+    for (const file of all) {
       if (outcomes.every(({ failed }) => failed.length === 0)) outcomes.push(await run(file))
     }
     return outcomes

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setFlagsFromString } from 'node:v8'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { schemaOf } from '../../agent/src/cli/tools/schema.ts'
 import { isPlaybook } from '../../agent/src/engine/lint/model.ts'
@@ -12,6 +13,10 @@ import { suite } from '../harness.ts'
 import { callCli } from './call.ts'
 
 const test = suite('cli/schema')
+
+// V8 would take longer to optimise the huge validators than they take to run.
+setFlagsFromString('--max-optimized-bytecode-size=0')
+setFlagsFromString('--no-maglev')
 
 // Inlining and optimising the large schemas would take most of this file's time.
 const ajv = new Ajv2020({

@@ -10,6 +10,7 @@ import { labSuite } from '../harness.ts'
 import { Desk } from '../plain/desk.ts'
 import { readStory } from '../plain/story.ts'
 import { ServicesLab } from './acceptance/lab.ts'
+import { addReleaseDisk } from './release/disk.ts'
 
 const test = labSuite('lab/plain-services', {
   timeoutMs: 1_700_000,
@@ -22,7 +23,7 @@ test.before(async () => {
   // For env build.
   await ensurePrograms({ mksquashfs: 'squashfs-tools', '/usr/bin/pip3': 'python3-pip' })
   await desk.open()
-  await lab.start()
+  await lab.start('all', addReleaseDisk)
   const { lab: site, nodes } = lab.cluster.started
   desk.connect(site, nodes)
   await $`cp -a ${join(site.folder, 'operator/.cluster-os')} ${desk.home}`

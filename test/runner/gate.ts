@@ -4,11 +4,11 @@ export interface Stage {
   readonly name: string
   /** Below test/lab, without `.test.ts`. */
   readonly files: readonly string[]
-  /** More files, whose campaign tests run too. */
+  /** Files that run first, and with their campaign tests. */
   readonly withCampaign?: readonly string[]
   /** Its files use the gate's one cluster, one after the other. Without it, each makes its own. */
   readonly cluster?: 'creates' | 'uses'
-  /** It also runs the small labs that `make verify` leaves out. */
+  /** It also runs the small labs of `make test-cluster`. */
   readonly hasSmallLabs?: boolean
   /** How many of its files run at a time. */
   readonly lanes?: number

@@ -12,15 +12,6 @@ export const UNIT_LIMIT_SECONDS = 900
 export const LAB_LIMIT_SECONDS = 4200
 /** It starves any lab beside it, so it runs alone. */
 export const ALL_SERVICES = join(ROOT, 'test/lab/all-services.test.ts')
-/** The small labs that `make verify` has time for. The release gate runs the others. */
-export const VERIFY_LABS = [
-  'modules',
-  'elections',
-  'services',
-  'hostile',
-  'check',
-  'snapshots',
-].map((name) => join(ROOT, `test/lab/${name}.test.ts`))
 const SLOWEST_UNITS = ['cluster/services/pytest', 'plain/local', 'engine/playbook/oracle']
 
 export async function part(name: string, run: () => Promise<Outcome[]>): Promise<Part> {
@@ -29,10 +20,10 @@ export async function part(name: string, run: () => Promise<Outcome[]>): Promise
 }
 
 /** Runs a script of this checkout that is no test file. It counts as `passes` tests, or one failure. */
-export function runScript(script: string, args: readonly string[], passes = 0): Promise<Outcome> {
+export function runScript(script: string, passes = 0): Promise<Outcome> {
   const started = performance.now()
   return new Promise((resolve) => {
-    execFile(process.execPath, [script, ...args], { cwd: ROOT }, (error, stdout, stderr) => {
+    execFile(process.execPath, [script], { cwd: ROOT }, (error, stdout, stderr) => {
       process.stdout.write(`${stdout}${stderr}`.replace(/^\d+ passed, \d+ failed\n/m, ''))
       const failed = error === null ? [] : [`it ended with ${error.code ?? error.signal}`]
       const ms = performance.now() - started
@@ -42,7 +33,7 @@ export function runScript(script: string, args: readonly string[], passes = 0): 
   })
 }
 
-export const prepareLabs = (): Promise<Outcome> => runScript('test/lab/prepare.ts', [])
+export const prepareLabs = (): Promise<Outcome> => runScript('test/lab/prepare.ts')
 
 /** The labs of test/lab but for that with all services. */
 export const smallLabs = (): string[] =>

@@ -40,6 +40,11 @@ function compilingTests(test: Suite, lab: ServicesLab): void {
     await lab.as('demo', extension)
   })
 
+  test('daily work: as on the image, a login is a session of logind, and man sbatch works', async () => {
+    assert.match(await lab.as('demo', 'echo $XDG_RUNTIME_DIR'), /^\/run\/user\/\d+$/)
+    assert.match(await lab.as('demo', 'man sbatch'), /sbatch . Submit a batch script/)
+  })
+
   test('daily work: demo clones a repository, and runs its MPI programs in C and Fortran on three nodes', () =>
     inFolder(lab, async (folder) => {
       const files = ['Makefile', 'pi.c', 'pi.f90', 'pi.sbatch'].map((name) => {
