@@ -7,6 +7,8 @@ import { inLanes, runFile } from './run-file.ts'
 import { type Outcome, type Part, timedPart } from './summary.ts'
 
 export const LANES = 2
+/** One more than the cores of a small machine, as many unit tests wait for a program. */
+const UNIT_LANES = 3
 /** These end a file that hangs. A slow machine with other work takes five times as long. */
 export const UNIT_LIMIT_SECONDS = 900
 export const LAB_LIMIT_SECONDS = 4200
@@ -45,7 +47,7 @@ export function unitTests(): Promise<Outcome[]> {
   const files = [...new Set([...first, ...testFiles(join(ROOT, 'test'))])]
   // `make check` runs that one.
   const others = files.filter((file) => file !== join(ROOT, 'test/tidy.test.ts'))
-  return inLanes(others, LANES, (file) => runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS }))
+  return inLanes(others, UNIT_LANES, (file) => runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS }))
 }
 
 /** `name` selects tests by words of their title. */

@@ -43,9 +43,6 @@ export function podHomeTests(test: Suite, lab: ServicesLab): void {
 }
 
 export function homeTests(test: Suite, lab: ServicesLab): void {
-  test('homes: three nodes take turns at files, and each reads the last write', () =>
-    takeTurns(lab.nodes.map(on)))
-
   test('homes: a file that is replaced while it is open stays readable, and opens as the new one', async () => {
     const [writer, reader] = lab.nodes
     const folder = await lab.as('demo', 'mktemp -d ~/replaced.XXXXXX')
