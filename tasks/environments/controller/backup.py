@@ -5,7 +5,7 @@ from pathlib import Path
 
 from cluster_os.system import NOT_HERE, read_json, read_text, write_file
 
-from . import own
+from . import own, stick
 from .common import ENVS, INFO, RESTORED, STATE
 
 FILE = "environments-v1.json"
@@ -19,7 +19,8 @@ def hook(verb: str, folder: Path) -> int:
         return NOT_HERE
     with own.stored_records() as records:
         if verb == "save":
-            write_file(folder / FILE, json.dumps({"images": installed["images"], "own": records}))
+            saved = {"images": installed["images"], "own": records, "stick": stick.of_site()}
+            write_file(folder / FILE, json.dumps(saved))
             for key in installed["images"]:
                 lock = ENVS / key / INFO / "lock.txt"
                 # In a user's environment it could be a link to anything.
@@ -28,5 +29,8 @@ def hook(verb: str, folder: Path) -> int:
         else:
             saved = read_json(folder / FILE)
             write_file(RESTORED, json.dumps(saved["images"]))
+            # Backups of 1.0.0 and earlier lack this key.
+            if saved.get("stick"):
+                write_file(stick.RECOVERED, json.dumps(saved["stick"]))
             own.merge(records, own.read_records(saved["own"]))
     return 0

@@ -355,7 +355,7 @@ class Service(Controller):
 
 def local_changes() -> list[int]:
     """Changes when a user or a role's recipe comes or goes, or a user changes an environment."""
-    paths = [ACCOUNTS, RECIPES, RESTORED, STATE / "own.json"]
+    paths = [ACCOUNTS, RECIPES, RESTORED, stick.RECOVERED, STATE / "own.json"]
     return [path.stat().st_mtime_ns if path.exists() else 0 for path in paths]
 
 

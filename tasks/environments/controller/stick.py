@@ -16,6 +16,14 @@ from .packed import MAGIC, TRAILER_BYTES
 
 # The images, by NAME/VERSION.
 RECORD = STATE / "stick-v1.json"
+# Those of a recovered backup, until the service has added them to the record.
+RECOVERED = STATE / "stick-recovered-v1.json"
+
+
+def of_site() -> dict[str, str]:
+    """The images of the site's environments, which the configuration does not list."""
+    images: dict[str, str] = read_json(RECORD) or {}
+    return {key: image for key, image in images.items() if not key.startswith(OF_ROLE)}
 
 
 def key_of(file: Path) -> str | None:
@@ -36,6 +44,10 @@ def add_to(cluster: Cluster) -> dict[str, str]:
     """Adds the site's environments to the cluster's, and returns all images that are still wanted."""
     wanted = {version.key for versions in cluster.environments.values() for version in versions}
     images: dict[str, str] = read_json(RECORD) or {}
+    if RECOVERED.exists():
+        images |= read_json(RECOVERED) or {}
+        write_file(RECORD, json.dumps(images))
+        RECOVERED.unlink()
     for file in sorted(PACKED.glob("*.env")):
         key = key_of(file)
         # That of a role that is off stays where it is: an unused artifact would be deleted.

@@ -1,9 +1,10 @@
 """The packed files of the installer stick."""
 
 import json
+from contextlib import nullcontext
 
 import pytest
-from controller import cluster, stick
+from controller import backup, cluster, stick
 from controller.common import PLATFORM, sha256_of
 from controller.packed import MAGIC, TRAILER_BYTES
 from controller.report import Reports
@@ -15,6 +16,7 @@ A, B, IMAGE = "a" * 10, "b" * 10, "c" * 64
 def pack(tmp_path, monkeypatch):
     monkeypatch.setattr(stick, "PACKED", tmp_path)
     monkeypatch.setattr(stick, "RECORD", tmp_path / "record")
+    monkeypatch.setattr(stick, "RECOVERED", tmp_path / "recovered")
     monkeypatch.setattr(cluster, "RECIPES", tmp_path)
     monkeypatch.setattr(stick.agent, "add_artifact", sha256_of)
 
@@ -68,3 +70,19 @@ def test_a_damaged_file_and_one_for_another_processor_are_left_alone(pack):
 def test_a_data_set_fits_every_processor(pack):
     pack("DATA-digits", A, "any")
     assert step()[1] == {"DATA-digits": A}
+
+
+def test_a_sites_file_is_offered_again_after_a_recovery(pack, tmp_path, monkeypatch):
+    (state := tmp_path / "state").mkdir()
+    monkeypatch.setattr(backup, "STATE", state)
+    monkeypatch.setattr(backup, "RESTORED", tmp_path / "restored")
+    monkeypatch.setattr(backup.own, "stored_records", lambda: nullcontext({}))
+    pack("science", A)
+    images, offered = step()
+    (state / "installed.json").write_text(json.dumps({"images": images}))
+    assert backup.hook("save", tmp_path / "backup") == 0
+    # A new machine, which has not come from that stick.
+    stick.RECORD.unlink()
+    assert backup.hook("load", tmp_path / "backup") == 0
+    assert step() == step() == (images, offered)
+    assert step(removed_from_stick={"science": A}) == step() == ({}, {})
