@@ -16,6 +16,8 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'disk add': 'not run: needs a disk; lab/vm/upkeep.test.ts runs it with --erase and --force',
   'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
   'make verify': 'runs these tests; CI runs it',
+  'make test-release': 'takes hours; it is run for each release',
+  'make campaign FOR=2h': 'takes hours; harness/ledger.test.ts runs a short soak',
   'https://ADDRESS:30443/hub/user-redirect/git-pull?repo=/shared/groups/physics/handouts/week1&branch=main&urlpath=lab/tree/week1':
     'needs a browser; lab/acceptance/lesson.ts opens such a link',
 }
