@@ -53,6 +53,11 @@ const RELEASED_PACKAGES = [
   'runc',
 ]
 
+/** What Ansible's integration targets would install, and a web server for them to ask. */
+const TARGET_PACKAGES = `python3-apt python3-debian python3-pip python3-venv python3-psutil
+  python3-httpbin gunicorn openssl curl git gnupg acl cron faketime iptables locales e2fsprogs file
+  zip unzip bzip2 xz-utils zstd equivs libfile-fcntllock-perl`.split(/\s+/)
+
 /** The values of LAB_BASE. */
 const BASES: Readonly<Record<string, Base>> = {
   debian13: {
@@ -72,6 +77,12 @@ const BASES: Readonly<Record<string, Base>> = {
     suite: 'trixie',
     components: 'main',
     packages: RELEASED_PACKAGES,
+  },
+  'debian13-targets': {
+    distribution: 'debian',
+    suite: 'trixie',
+    components: 'main',
+    packages: TARGET_PACKAGES,
   },
   debian12: {
     distribution: 'debian',
