@@ -4,7 +4,7 @@ import { asDict, dictGet, str, truth, typeError } from '../../../shared/value/py
 import { Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
 import { asList, boolOr, textOr } from '../filters/arguments.ts'
 import type { Arg, Call, Test, Tests } from '../runtime/plugin.ts'
-import { compileRegex, matchAll } from '../runtime/regex.ts'
+import { isMatch } from '../runtime/regex.ts'
 import { includes } from '../runtime/sequence.ts'
 import { isIn } from './values.ts'
 import { compareVersions } from './version.ts'
@@ -41,10 +41,10 @@ const changed = result((value) => {
 
 function matches(input: Value, [pattern, ignoreCase, multiline]: Arg[], kind: string): boolean {
   const how = { ignoreCase: boolOr(ignoreCase, false), multiline: boolOr(multiline, false) }
-  const written = textOr(pattern, '')
-  const regex = compileRegex(kind === 'fullmatch' ? `(?:${written})\\Z` : written, how)
-  const [first] = matchAll(regex, str(input), 1)
-  return first !== undefined && (kind === 'search' || first.index === 0)
+  if (kind === 'search') return isMatch(textOr(pattern, ''), str(input), how)
+  if (kind !== 'match' && kind !== 'fullmatch') throw typeError(`unknown match_type '${kind}'`)
+  const anchor = kind === 'match' ? 'start' : 'whole'
+  return isMatch(textOr(pattern, ''), str(input), { ...how, anchor })
 }
 
 const regexTest = (kind: string): Test => ({

@@ -17,7 +17,7 @@ import { asList, boolOr } from '../filters/arguments.ts'
 import { product, subelements } from '../filters/sets.ts'
 import { tuple } from '../runtime/operators.ts'
 import { Options } from '../runtime/options.ts'
-import { compileRegex, matchAll } from '../runtime/regex.ts'
+import { isMatch } from '../runtime/regex.ts'
 import { deepUnknown } from '../runtime/unknown.ts'
 import { SEQUENCE_OPTIONS, sequence } from './sequence.ts'
 
@@ -97,9 +97,7 @@ function without(item: Value, [key = '', ...rest]: readonly string[]): Value {
 
 function varnames(terms: Value[], _options: Options, runtime: Runtime): Value[] {
   const names = [...(runtime.context.scope.names?.() ?? [])]
-  return spread(terms).flatMap((term) =>
-    names.filter((name) => matchAll(compileRegex(str(term)), name, 1).length > 0),
-  )
+  return spread(terms).flatMap((term) => names.filter((name) => isMatch(str(term), name)))
 }
 
 const PLUGINS: Readonly<Record<string, Plugin>> = {

@@ -4,10 +4,15 @@ import vm from 'node:vm'
 import { ClusterError } from '../../../shared/errors.ts'
 import { cpuMs } from '../../../shared/sys/clock.ts'
 import { typeError } from '../../../shared/value/python.ts'
+import { splitFlags, translate } from './regex-syntax.ts'
 
 export interface RegexOptions {
   readonly ignoreCase?: boolean
   readonly multiline?: boolean
+  /** `\w`, `\d`, `\s` and `\b` know only ASCII, as when Python searches bytes. */
+  readonly ascii?: boolean
+  /** Match only at the start of the text (`re.match`), or only all of it (`re.fullmatch`). */
+  readonly anchor?: 'start' | 'whole'
 }
 
 /** Milliseconds that one match with a risky pattern may take. */
@@ -20,101 +25,38 @@ const cache = new Map<string, RegExp>()
 
 /** Compiles a Python pattern; always global, so that callers can walk the matches. */
 export function compileRegex(pattern: string, options: RegexOptions = {}): RegExp {
-  const key = `${options.ignoreCase ? 'i' : ''}${options.multiline ? 'm' : ''}/${pattern}`
+  const { ignoreCase, multiline, ascii, anchor } = options
+  const flags = `${ignoreCase ? 'i' : ''}${multiline ? 'm' : ''}${ascii ? 'a' : ''}`
+  const key = `${flags}/${anchor}/${pattern}`
   let regex = cache.get(key)
   if (regex === undefined) {
-    regex = build(pattern, options)
+    regex = build(pattern, flags, anchor)
     if (cache.size > 1000) cache.clear()
     cache.set(key, regex)
   }
   return regex
 }
 
-function build(pattern: string, options: RegexOptions): RegExp {
+function build(pattern: string, given: string, anchor: RegexOptions['anchor']): RegExp {
   if (pattern.length > 10_000) throw typeError('the pattern is longer than 10000 characters')
-  let flags = `gu${options.ignoreCase ? 'i' : ''}${options.multiline ? 'm' : ''}`
-  const inline = /^\(\?([aimsux]+)\)/.exec(pattern)
-  let body = pattern
-  if (inline !== null) {
-    body = pattern.slice(inline[0].length)
-    for (const flag of inline[1] ?? '') {
-      if (flag === 'x') throw unsupported(pattern, 'the verbose flag (?x)')
-      if ('ims'.includes(flag) && !flags.includes(flag)) flags += flag
-    }
-  }
-  const translated = translate(body, pattern, flags)
+  const [own, body] = splitFlags(pattern)
+  const flags = given + own
+  const engineFlags = flags.includes('i') ? 'giu' : 'gu'
   try {
-    return new RegExp(translated, flags)
+    const regex = new RegExp(translate(body, flags), engineFlags)
+    if (anchor === undefined) return regex
+    return new RegExp(`^(?:${regex.source})${anchor === 'whole' ? '$' : ''}`, engineFlags)
   } catch (error) {
-    const reason = error instanceof Error ? error.message.replace(/^.*\/[a-z]*: /s, '') : ''
-    throw typeError(`the regular expression '${pattern}' is wrong: ${reason.toLowerCase()}`)
+    const said = error instanceof Error ? error.message : ''
+    const reason =
+      error instanceof ClusterError ? said : said.replace(/^.*\/[a-z]*: /s, '').toLowerCase()
+    throw typeError(`the regular expression '${pattern}' is wrong: ${reason}`)
   }
 }
 
-function unsupported(pattern: string, what: string): ClusterError {
-  return new ClusterError('TEMPLATE_TYPE', `${what} is not supported in '${pattern}'`)
-}
-
-// In this order: an escape, a set, groups that differ, possessive quantifiers, stray braces, `$^.`.
-const PIECE = new RegExp(
-  [
-    /\\([^])/,
-    /\[\^?\]?(?:\\[^]|\[:\w+:\]|[^\]\\])*\]/,
-    /\(\?P<(\w+)>|\(\?P=(\w+)\)|\(\?#[^)]*\)|\(\?\(|\(\?>/,
-    /[*+?}]\+/,
-    /\{,(\d+)\}|\{(?!\d*,?\d*\})|(?<!\{[\d,]*)\}/,
-    /[$^.]/,
-  ]
-    .map((piece) => piece.source)
-    .join('|'),
-  'g',
-)
-
-// Punctuation that stands for itself with a backslash in the u mode of JavaScript.
-const ESCAPABLE = /[\^$\\.*+?()[\]{}|/]/
-
-function translate(body: string, pattern: string, flags: string): string {
-  const multiline = flags.includes('m')
-  return body.replace(PIECE, (piece, escaped, name, reference, most) => {
-    if (escaped !== undefined) return translateEscape(escaped as string)
-    if (name !== undefined) return `(?<${String(name)}>`
-    if (reference !== undefined) return `\\k<${String(reference)}>`
-    if (most !== undefined) return `{0,${String(most)}}`
-    if (piece.startsWith('[')) return translateSet(piece)
-    if (piece.startsWith('(?#')) return ''
-    if (piece === '(?(' || piece === '(?>') throw unsupported(pattern, `'${piece}'`)
-    if (piece.length === 2 && piece.endsWith('+')) throw unsupported(pattern, `'${piece}'`)
-    // Only \n ends a line in Python; in JavaScript \r does too.
-    if (piece === '.') return flags.includes('s') ? '.' : '[^\\n]'
-    if (piece === '^') return multiline ? '(?<![^\\n])' : '^'
-    // Python's $ also matches before a newline at the very end.
-    if (piece === '$') return multiline ? '(?![^\\n])' : '(?=\\n?$(?![^]))'
-    return `\\${piece}`
-  })
-}
-
-function translateEscape(character: string): string {
-  if (character === 'A') return '(?<![^])'
-  if (character === 'Z') return '(?![^])'
-  if (character === 'w') return '[\\p{L}\\p{N}_]'
-  if (character === 'W') return '[^\\p{L}\\p{N}_]'
-  if (character === 'a') return '\\x07'
-  if (/[dDsSbBntrfvux0-9]/.test(character) || ESCAPABLE.test(character)) return `\\${character}`
-  if (/[a-zA-Z]/.test(character)) throw typeError(`bad escape \\${character} in the pattern`)
-  return character === '-' ? '-' : character
-}
-
-function translateSet(set: string): string {
-  const open = set.startsWith('[^') ? '[^' : '['
-  const inner = set.slice(open.length, -1)
-  const body = inner.replace(/^\]|\\([^])|\[/g, (piece, escaped: string | undefined) => {
-    if (escaped === undefined) return `\\${piece}`
-    if (escaped === 'w') return '\\p{L}\\p{N}_'
-    if (escaped === 'W') return '\\W'
-    if (/[dDsSbntrfvux0-9-]/.test(escaped) || ESCAPABLE.test(escaped)) return `\\${escaped}`
-    return escaped
-  })
-  return `${open}${body}]`
+/** Whether a Python pattern matches; throws TEMPLATE_TYPE for a wrong pattern. */
+export function isMatch(pattern: string, text: string, options?: RegexOptions): boolean {
+  return matchAll(compileRegex(pattern, options), text, 1).length > 0
 }
 
 export interface Match {
@@ -145,7 +87,8 @@ function collect(regex: RegExp, text: string, most: number): Match[] {
       groups: match.slice(1),
       named: match.groups ?? {},
     })
-    if (match[0] === '') regex.lastIndex += 1
+    // Inside a surrogate pair the engine would step back, and match there for ever.
+    if (match[0] === '') regex.lastIndex += (text.codePointAt(match.index) ?? 0) > 0xffff ? 2 : 1
     if (found.length >= most) break
   }
   return found
@@ -181,28 +124,38 @@ function matchWithLimit(regex: RegExp, text: string, most: number, sinceMs = cpu
   }
 }
 
+const CONTROLS: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '\\': '\\',
+}
+
 /** Python's expansion of `\1`, `\g<1>` and `\g<name>` in a replacement. */
 export function expand(replacement: string, match: Match): string {
-  const pattern = /\\(?:g<(\w+)>|(\d{1,2})|([^]))/g
-  return replacement.replace(pattern, (all, name, digits, other: string | undefined) => {
+  const pattern = /\\(?:g<(\w+)>|(0[0-7]{0,2}|[0-3][0-7]{2})|(\d{1,2})|([^]?))/g
+  return replacement.replace(pattern, (all, name, octal, digits, other: string = '') => {
+    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal as string, 8))
     const group = (name ?? digits) as string | undefined
-    if (group !== undefined) return groupOf(match, group)
-    if (other === 'n') return '\n'
-    if (other === 't') return '\t'
-    if (other === 'r') return '\r'
-    if (other === '\\') return '\\'
-    if (/[a-zA-Z]/.test(other ?? '')) throw typeError(`bad escape ${all} in the replacement`)
+    if (group !== undefined) return groupOf(match, group) ?? ''
+    const control = CONTROLS[other]
+    if (control !== undefined) return control
+    if (/^[a-zA-Z]?$/.test(other)) throw typeError(`bad escape ${all} in the replacement`)
     return all
   })
 }
 
-/** A group by number or name; an error when the pattern has none. */
-export function groupOf(match: Match, name: string): string {
+/** A group by number or name: null if it took no part, an error if the pattern has none. */
+export function groupOf(match: Match, name: string): string | null {
   if (!/^\d+$/.test(name)) {
     if (!Object.hasOwn(match.named, name)) throw typeError(`unknown group name '${name}'`)
-    return match.named[name] ?? ''
+    return match.named[name] ?? null
   }
   const index = Number(name)
   if (index > match.groups.length) throw typeError(`invalid group reference ${index}`)
-  return index === 0 ? match.text : (match.groups[index - 1] ?? '')
+  return index === 0 ? match.text : (match.groups[index - 1] ?? null)
 }
