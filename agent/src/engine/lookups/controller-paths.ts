@@ -2,7 +2,15 @@
 // roles that cluster members apply do not, as every member would get a different answer.
 import { basename, dirname, join, resolve } from 'node:path'
 import { accountHome, environment, homeFolder } from '../../shared/sys/env.ts'
-import { fileIdentity, fileKind, isLink, readFile, realPath } from '../../shared/sys/files.ts'
+import {
+  fileIdentity,
+  fileKind,
+  isLink,
+  listFolder,
+  readFile,
+  realPath,
+} from '../../shared/sys/files.ts'
+import { hasWildcard, nameMatcher } from '../../shared/value/glob.ts'
 import type { Unknown } from '../../shared/value/value.ts'
 import type { PlannedFiles } from '../playbook/files/check-mode-files.ts'
 import type { TemplateContext } from '../template/runtime/context.ts'
@@ -36,7 +44,21 @@ function resolveLinks(path: string): string {
   return dirname(path) === path ? path : join(resolveLinks(dirname(path)), basename(path))
 }
 
-const FILTERS: Readonly<Record<string, (path: string) => string>> = {
+/** The files among the paths that Python's `glob.glob` finds, spelled as the pattern is. */
+function globFiles(pattern: string): string[] {
+  let found = ['']
+  for (const [index, part] of pattern.split('/').entries()) {
+    const folders = found.map((path) => (index === 0 ? path : `${path}/`))
+    found = folders.flatMap((folder) => {
+      const names = hasWildcard(part) ? listFolder(folder || '.').filter(nameMatcher(part)) : [part]
+      return names.map((name) => folder + name)
+    })
+  }
+  return found.filter((path) => fileKind(path) === 'file')
+}
+
+const FILTERS: Readonly<Record<string, (path: string) => string | string[]>> = {
+  fileglob: globFiles,
   realpath: (path) => resolveLinks(resolve(path)),
   abspath: (path) => resolve(path),
   expanduser: (path) =>

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { environment } from '../../shared/sys/env.ts'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
-import { globPattern } from '../../shared/value/glob.ts'
+import { nameMatcher } from '../../shared/value/glob.ts'
 import { str } from '../../shared/value/python.ts'
 import { Undefined, type Value } from '../../shared/value/value.ts'
 import { readLiteral } from '../template/literal.ts'
@@ -67,11 +67,11 @@ function template(call: LookupCall): Value {
 function globFiles(pattern: string, folders: readonly string[]): string[] {
   const cut = pattern.lastIndexOf('/')
   const [below, names] = [pattern.slice(0, Math.max(cut, 0)), pattern.slice(cut + 1)]
-  const test = globPattern(names)
+  const isWanted = nameMatcher(names)
   for (const folder of folders) {
     const path = pattern.startsWith('/') ? below || '/' : join(folder, below)
     const found = listFolder(path)
-      .filter((name) => test.test(name))
+      .filter(isWanted)
       .map((name) => join(path, name))
       .filter((place) => fileKind(place) === 'file')
     if (found.length > 0) return found

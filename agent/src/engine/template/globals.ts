@@ -15,8 +15,9 @@ import { intOr, textOr } from './filters/arguments.ts'
 import { runLookup } from './lookups/lookup.ts'
 import { dictMethods } from './methods/dict.ts'
 import { CallableObject, Namespace, TemplateObject } from './runtime/objects.ts'
-import { strftime, timestamp } from './runtime/time.ts'
 import { topUnknown } from './runtime/unknown.ts'
+import { clockAt, makeTimestamp } from './time/calendar.ts'
+import { formatTimestamp } from './time/strftime.ts'
 
 type Call = (args: Value[], kwargs: Map<string, Value>, runtime: Runtime) => Value
 
@@ -85,8 +86,9 @@ function now(args: Value[], kwargs: Map<string, Value>, { context }: Runtime): V
   const isUtc = truth(kwargs.get('utc') ?? args[0] ?? false)
   const zone = isUtc ? undefined : context.zone?.(ms)
   const format = kwargs.get('fmt') ?? args[1]
-  if (typeof format === 'string') return strftime(format, ms, zone)
-  return timestamp(ms + (zone?.offsetMinutes ?? 0) * 60_000)
+  const time = makeTimestamp(clockAt(ms, zone?.offsetMinutes))
+  const pattern = textOr(format, '')
+  return pattern === '' ? time : formatTimestamp(pattern, time, context.zone)
 }
 
 function undef(args: Value[], kwargs: Map<string, Value>): Value {

@@ -4,7 +4,8 @@
 import type { Value } from '../../shared/value/value.ts'
 import type { AuthorFiles } from '../playbook/files/source-files.ts'
 import { formatFields } from '../template/runtime/format-spec.ts'
-import { strftime, timestamp } from '../template/runtime/time.ts'
+import { clockAt, makeTimestamp } from '../template/time/calendar.ts'
+import { strftime } from '../template/time/strftime.ts'
 import type { VariableScope } from './scope.ts'
 
 export interface TemplateFile {
@@ -28,7 +29,7 @@ export function templateNames(
   const { now, zone } = scope.context
   const nowMs = now?.() ?? 0
   const { owner, modifiedMs } = files.stamp(file.path) ?? { owner: 'root', modifiedMs: nowMs }
-  const local = (ms: number): number => ms + (zone?.(ms).offsetMinutes ?? 0) * 60_000
+  const local = (ms: number): Value => makeTimestamp(clockAt(ms, zone?.(ms).offsetMinutes))
   const host = files.machine()
   const fields = new Map<string, Value>([
     ['file', file.name],
@@ -42,9 +43,9 @@ export function templateNames(
     ['template_fullpath', file.path],
     ['template_destpath', file.dest],
     ['template_uid', owner],
-    ['template_mtime', timestamp(local(modifiedMs))],
-    ['template_run_date', timestamp(local(nowMs))],
-    ['ansible_managed', strftime(mark, modifiedMs, zone?.(modifiedMs))],
+    ['template_mtime', local(modifiedMs)],
+    ['template_run_date', local(nowMs)],
+    ['ansible_managed', strftime(mark, modifiedMs, zone)],
   ])
 }
 

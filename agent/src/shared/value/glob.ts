@@ -3,20 +3,32 @@
 /** The pattern of a whole name; a bracket that is never closed stands for itself. */
 export function globPattern(glob: string): RegExp {
   const source = glob.replaceAll(
-    /\[(!?)(\]?[^\]]*)\]|[^]/g,
+    /\[(!|(?!!))([^][^\]]*)\]|[^]/gu,
     (token, not: string | undefined, set: string | undefined) => {
       if (set !== undefined) return setSource(not === '!', set)
       if (token === '*') return '.*'
       return token === '?' ? '.' : token.replace(/[.+^${}()|[\]\\]/, '\\$&')
     },
   )
-  return new RegExp(`^${source}$`, 's')
+  return new RegExp(`^${source}$`, 'su')
+}
+
+/** Whether a name in a folder matches one part of a path: only a leading dot matches a hidden one. */
+export function nameMatcher(part: string): (name: string) => boolean {
+  const pattern = globPattern(part)
+  return (name) => pattern.test(name) && (part.startsWith('.') || !name.startsWith('.'))
+}
+
+export function hasWildcard(text: string): boolean {
+  return /[*?[]/.test(text)
 }
 
 /** A range that ends before it begins holds nothing, as in Python. */
 function setSource(isNegated: boolean, set: string): string {
-  const bare = set.replaceAll(/([^])-([^])/g, (range, from: string, to: string) =>
-    from <= to ? range : '',
-  )
-  return `[${isNegated ? '^' : ''}${bare.replaceAll(/[\\[\]^]/g, '\\$&')}]`
+  const code = (character: string): number => character.codePointAt(0) ?? 0
+  const members = set.replaceAll(/([^])(?:-([^]))?/gu, (_, from: string, to: string = from) => {
+    const [low, high] = [code(from), code(to)]
+    return low <= high ? `\\u{${low.toString(16)}}-\\u{${high.toString(16)}}` : ''
+  })
+  return `[${isNegated ? '^' : ''}${members}]`
 }

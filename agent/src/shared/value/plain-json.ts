@@ -1,5 +1,6 @@
 // Converts between values and plain JSON.
 
+import { Duration } from './time.ts'
 import {
   type Dict,
   Float,
@@ -48,6 +49,7 @@ export function toPlain(value: Value): Plain {
   if (value instanceof Float) return value.value
   if (value instanceof Timestamp) return value.text
   if (Array.isArray(value)) return value.map(toPlain)
+  if (value instanceof Duration) return value.text()
   if (value instanceof LazyDict) return toPlain(value.toDict())
   if (isDict(value)) {
     // A null prototype keeps a key called __proto__ an ordinary key.

@@ -5,6 +5,7 @@ import { ClusterError } from '../errors.ts'
 import { boundText, checkTextLength, spend } from './budget.ts'
 import { Missing, Needy } from './missing.ts'
 import { compareNumbers, isFloat, numberText, numeric } from './number.ts'
+import { Duration, microsBetween, timestampRepr } from './time.ts'
 import {
   Callable,
   type Dict,
@@ -46,6 +47,7 @@ export function typeName(value: Value): string {
   if (isNumber(value)) return isFloat(value) ? 'float' : 'int'
   if (value instanceof Tuple) return 'tuple'
   if (Array.isArray(value)) return 'list'
+  if (value instanceof Duration) return 'timedelta'
   if (isDict(value) || value instanceof LazyDict) return 'dict'
   if (value instanceof Timestamp) return value.isDate ? 'date' : 'datetime'
   if (value instanceof Callable) return 'function'
@@ -62,6 +64,7 @@ export function truth(value: Value): boolean {
   if (value instanceof Float) return value.value !== 0
   if (Array.isArray(value)) return value.length > 0
   if (isDict(value)) return value.size > 0
+  if (value instanceof Duration) return value.micros !== 0n
   if (value instanceof LazyDict) return value.keys().length > 0
   if (value instanceof Undefined) {
     if (value.isEmpty) return false
@@ -102,7 +105,7 @@ export function equals(a: Value, b: Value): boolean {
   const left = asDict(a)
   const right = asDict(b)
   if (left !== undefined) return right !== undefined && dictsEqual(left, right)
-  if (a instanceof Timestamp) return b instanceof Timestamp && a.text === b.text
+  if (a instanceof Timestamp) return b instanceof Timestamp && microsBetween(a, b) === 0n
   return a instanceof Omit && b instanceof Omit
 }
 
@@ -170,7 +173,12 @@ export function compare(a: Value, b: Value, operator = '<'): number | undefined 
   if (Array.isArray(a) && Array.isArray(b) && a instanceof Tuple === b instanceof Tuple) {
     return compareLists(a, b, operator)
   }
-  if (a instanceof Timestamp && b instanceof Timestamp) return compareText(a.text, b.text)
+  if (a instanceof Duration && b instanceof Duration) return compareNumbers(a.micros, b.micros)
+  if (a instanceof Timestamp && b instanceof Timestamp) {
+    const micros = microsBetween(a, b)
+    if (micros !== undefined) return Math.sign(Number(micros))
+    throw typeError(`cannot compare ${a.text} with ${b.text}: only one has a time or an offset`)
+  }
   const types = `'${typeName(a)}' and '${typeName(b)}'`
   throw typeError(`'${operator}' not supported between instances of ${types}`)
 }
@@ -224,6 +232,7 @@ function write(value: Value, depth: number): string {
   if (value instanceof Unknown) throw new UnknownUsed(value)
   if (depth > DEPTH_LIMIT) throw typeError('the value is nested too deeply to print')
   if (Array.isArray(value)) return writeList(value, depth)
+  if (value instanceof Duration) return depth === 0 ? value.text() : value.repr()
   const dict = asDict(value)
   if (dict !== undefined) return writeDict(dict, depth)
   if (value instanceof Timestamp) return depth === 0 ? value.text : timestampRepr(value)
@@ -255,14 +264,6 @@ function writeDict(dict: Dict, depth: number): string {
     items.push(text)
   }
   return `{${items.join(', ')}}`
-}
-
-function timestampRepr(value: Timestamp): string {
-  const parts = value.text.match(/\d+/g)?.map(Number) ?? []
-  if (value.isDate) return `datetime.date(${parts.slice(0, 3).join(', ')})`
-  // Python leaves seconds out when they are zero.
-  const shown = parts.length > 5 && parts[5] === 0 ? parts.slice(0, 5) : parts.slice(0, 6)
-  return `datetime.datetime(${shown.join(', ')})`
 }
 
 // Controls, format and separator characters are escaped; all else prints as it is.

@@ -1,7 +1,7 @@
 // A pattern of names against what a predicted host has, planned files included. A real host is
 // asked through its shell instead.
 import { posix } from 'node:path'
-import { globPattern } from '../../../shared/value/glob.ts'
+import { hasWildcard, nameMatcher } from '../../../shared/value/glob.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import type { Host } from '../../host/host.ts'
 
@@ -23,15 +23,14 @@ export async function isAnyThere(host: Host, pattern: string): Promise<boolean |
 }
 
 async function namesIn(host: Host, folder: string, part: string): Promise<string[] | Unknown> {
-  if (!/[*?[]/.test(part)) {
+  if (!hasWildcard(part)) {
     const state = await host.stat(posix.join(folder, part))
     if (state instanceof Unknown) return state
     return state === null ? [] : [part]
   }
   const names = await host.list(folder)
   if (names instanceof Unknown) return names
-  const fits = globPattern(part)
-  return names.filter((name) => fits.test(name) && (part.startsWith('.') || !name.startsWith('.')))
+  return names.filter(nameMatcher(part))
 }
 
 async function foldersOf(host: Host, paths: readonly string[]): Promise<string[]> {

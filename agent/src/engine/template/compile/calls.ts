@@ -4,6 +4,7 @@ import { spend } from '../../../shared/value/budget.ts'
 import { asDict, str, typeError, typeName, undefinedError } from '../../../shared/value/python.ts'
 import { Callable, Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
 import { attribute, methodOf } from '../methods/access.ts'
+import { ContextCallable } from '../runtime/objects.ts'
 import { listOf } from '../runtime/sequence.ts'
 import { deepUnknown } from '../runtime/unknown.ts'
 import type * as Nodes from '../syntax/nodes.ts'
@@ -88,7 +89,7 @@ export function compileCall(node: Nodes.CallNode, compiler: Compiler): Run {
     const called = target(frame)
     const given = evaluate(frame)
     frame.runtime.spot = node
-    return call(called, given)
+    return call(called, given, frame)
   }
 }
 
@@ -107,6 +108,7 @@ function methodCall(
       return call(
         attribute(self, name, () => frame.runtime.position(callee)),
         given,
+        frame,
       )
     spend()
     const unknown = typeof self === 'string' ? anyUnknown(given) : firstUnknown(given)
@@ -121,9 +123,12 @@ function firstUnknown({ args, kwargs }: Arguments): Unknown | undefined {
   return undefined
 }
 
-function call(called: Value, { args, kwargs }: Arguments): Value {
+function call(called: Value, { args, kwargs }: Arguments, { runtime }: Frame): Value {
   if (called instanceof Unknown) return called
   spend()
+  if (called instanceof ContextCallable) {
+    return anyUnknown({ args, kwargs }) ?? called.callIn(args, kwargs, runtime.context)
+  }
   if (called instanceof Callable) return called.call(args, kwargs)
   if (called instanceof Undefined) throw undefinedError(called)
   throw typeError(`'${typeName(called)}' object is not callable`)

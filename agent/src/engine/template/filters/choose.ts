@@ -5,7 +5,7 @@ import { checkListLength, spend } from '../../../shared/value/budget.ts'
 import { equals, orElse, str, typeError, undefinedError } from '../../../shared/value/python.ts'
 import { Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
 import { warn } from '../../../shared/warnings.ts'
-import { Group, tuple } from '../runtime/operators.ts'
+import { namedTuple, tuple } from '../runtime/operators.ts'
 import type { Arg, Call, Engine, Filter, Filters } from '../runtime/plugin.ts'
 import { sorted, unique } from '../runtime/sequence.ts'
 import { UnknownReached } from '../runtime/unknown.ts'
@@ -125,11 +125,7 @@ function groupBy(input: Value, [name, otherwise, sensitive]: Arg[], { engine }: 
     if (group !== undefined && equals(group.key, key(item))) group.items.push(item)
     else groups.push({ key: key(item), shown: read(item), items: [item] })
   }
-  return groups.map((group) => {
-    const pair = new Group()
-    pair.push(group.shown, group.items)
-    return pair
-  })
+  return groups.map(({ shown, items }) => namedTuple({ grouper: shown, list: items }))
 }
 
 function batch(input: Value, [count, fill]: Arg[]): Value {

@@ -1,13 +1,11 @@
-// Filters that hash and encode text, and times.
+// Filters that hash and encode text.
 
 import { createHash, type Hash } from 'node:crypto'
-import { ClusterError } from '../../../shared/errors.ts'
 import { decodeAs, encodeAs } from '../../../shared/text/codecs.ts'
 import { encodeText } from '../../../shared/text/encoding.ts'
-import { asDict, str, truth, typeError } from '../../../shared/value/python.ts'
+import { asDict, str, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
 import type { Filters } from '../runtime/plugin.ts'
-import { strftime, strptime } from '../runtime/time.ts'
 import { asText, boolOr, textOr } from './arguments.ts'
 
 /** OpenSSL's name of each hash of Python's hashlib. */
@@ -24,9 +22,6 @@ function hash(input: Value, name: string): string {
   const digest: Hash = createHash(algorithm)
   return digest.update(encodeText(str(input))).digest('hex')
 }
-
-/** What C calls the zone of gmtime. */
-const GMT = { offsetMinutes: 0, name: 'GMT' }
 
 /** Ansible's own namespace for to_uuid. */
 const UUID_NAMESPACE = '361e6d51-faec-444a-9079-341386da8e2e'
@@ -90,7 +85,7 @@ function urlsplit(text: string, wanted: string): Value {
   return part
 }
 
-export const ENCODINGS_AND_TIMES: Filters = {
+export const ENCODINGS: Filters = {
   hash: { params: 'hashtype', run: (input, [name]) => hash(input, textOr(name, 'sha1')) },
   checksum: { run: (input) => hash(input, 'sha1') },
   sha1: { run: (input) => hash(input, 'sha1') },
@@ -121,29 +116,4 @@ export const ENCODINGS_AND_TIMES: Filters = {
     run: (input, [wanted]) => urlsplit(asText(input), textOr(wanted, '')),
   },
   urldecode: { run: (input) => unquote(asText(input).replaceAll('+', ' ')) },
-  strftime: {
-    params: 'second utc',
-    run: (input, [second, utc], { engine }) => {
-      const isNow = second === undefined || second === null
-      const ms = isNow ? engine.context.now?.() : Number(str(second)) * 1000
-      if (Number.isNaN(ms)) throw typeError(`strftime needs seconds, not '${str(second ?? null)}'`)
-      if (ms === undefined) throw new ClusterError('TEMPLATE_REFUSED', 'there is no clock here')
-      const { zone } = engine.context
-      const isUtc = utc !== undefined && truth(utc)
-      return strftime(str(input), ms, isUtc ? GMT : zone?.(ms))
-    },
-  },
-  to_datetime: {
-    params: 'format',
-    run: (input, [format]) => strptime(str(input), textOr(format, '%Y-%m-%d %H:%M:%S')),
-  },
-  fileglob: {
-    run: (input, _args, { engine }) => {
-      const { lookup } = engine.context
-      if (lookup === undefined)
-        throw new ClusterError('TEMPLATE_REFUSED', 'no files can be listed here')
-      const at = { file: '', line: 1, column: 1 }
-      return lookup('fileglob', [input], new Map<string, Value>([['wantlist', true]]), at)
-    },
-  },
 }

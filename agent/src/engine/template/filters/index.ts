@@ -3,7 +3,7 @@ import type { Filter } from '../runtime/plugin.ts'
 import { ADDRESSES } from './address.ts'
 import { CHOOSING } from './choose.ts'
 import { DICTIONARIES } from './dictionary.ts'
-import { ENCODINGS_AND_TIMES } from './encoding.ts'
+import { ENCODINGS } from './encoding.ts'
 import { JSON_FILTERS } from './json.ts'
 import { LOGIC } from './logic.ts'
 import { NUMBERS } from './number.ts'
@@ -13,6 +13,7 @@ import { QUERIES } from './query.ts'
 import { REGEX } from './regex.ts'
 import { SETS } from './sets.ts'
 import { TEXT } from './text.ts'
+import { TIMES } from './time.ts'
 import { URLIZE } from './urlize.ts'
 import { YAML_FILTERS } from './yaml.ts'
 
@@ -26,7 +27,8 @@ const FAMILIES = [
   JSON_FILTERS,
   YAML_FILTERS,
   REGEX,
-  ENCODINGS_AND_TIMES,
+  ENCODINGS,
+  TIMES,
   PATHS,
   PASSWORDS,
   ADDRESSES,

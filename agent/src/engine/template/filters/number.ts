@@ -6,13 +6,13 @@ import {
   isFloat,
   isInt,
   numeric,
-  toBigInt,
   toNumber,
 } from '../../../shared/value/number.ts'
 import { str, typeError, typeName } from '../../../shared/value/python.ts'
+import { Duration } from '../../../shared/value/time.ts'
 import { Float, float, type Value } from '../../../shared/value/value.ts'
 import { formatFloat } from '../runtime/format-spec.ts'
-import { add, power } from '../runtime/operators.ts'
+import { add, negate, power } from '../runtime/operators.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
 import { asList, boolOr, intOr, textOr } from './arguments.ts'
 import { reader } from './choose.ts'
@@ -64,7 +64,7 @@ function parseInteger(text: string, base: number): number | bigint | undefined {
 }
 
 /** A float as Python reads one from text. */
-function parseFloatText(text: string): number | undefined {
+export function parseFloatText(text: string): number | undefined {
   const clean = text
     .trim()
     .toLowerCase()
@@ -159,8 +159,9 @@ function fileSize(size: number, binary: boolean): string {
 export const NUMBERS: Filters = {
   abs: {
     run: (input) => {
+      if (input instanceof Duration) return input.micros < 0n ? negate(input) : input
       const number = need(input)
-      return compareNumbers(number, 0) === -1 ? negated(number) : number
+      return compareNumbers(number, 0) === -1 ? negate(number) : number
     },
   },
   int: {
@@ -228,8 +229,4 @@ export const NUMBERS: Filters = {
       return fileSize(size ?? Number.NaN, boolOr(binary, false))
     },
   },
-}
-
-function negated(number: Numeric): Value {
-  return isFloat(number) ? float(-toNumber(number)) : int(-toBigInt(number))
 }

@@ -42,7 +42,7 @@ function normalize(text: string): string {
 }
 
 /** Has the controller complete a path. */
-function onController(name: string, text: string, { engine }: Call): string {
+function onController(name: string, text: string, { engine }: Call): Value {
   const { pathFilter } = engine.context
   if (pathFilter !== undefined) return pathFilter(name, text)
   throw new ClusterError(
@@ -60,7 +60,7 @@ function relativePath(text: string, start: string, call: Call): string {
   const whole = (part: string): string =>
     isAlike || call.engine.context.pathFilter === undefined
       ? path.posix.resolve('/', part)
-      : onController('abspath', part, call)
+      : str(onController('abspath', part, call))
   return path.posix.relative(whole(start), whole(text)) || '.'
 }
 
@@ -93,6 +93,7 @@ export const PATHS: Filters = {
     },
   },
   realpath: { run: (input, _args, call) => onController('realpath', str(input), call) },
+  fileglob: { run: (input, _args, call) => onController('fileglob', asText(input), call) },
   expanduser: {
     run: (input, _args, call) =>
       str(input).startsWith('~') ? onController('expanduser', str(input), call) : str(input),

@@ -1,14 +1,14 @@
 // Tests on values themselves: Jinja's own.
 import { isFloat, isInt, numeric, toNumber } from '../../../shared/value/number.ts'
-import { compare, equals, str, typeError, undefinedError } from '../../../shared/value/python.ts'
 import {
-  Callable,
-  isDict,
-  isNumber,
-  LazyDict,
-  Undefined,
-  type Value,
-} from '../../../shared/value/value.ts'
+  compare,
+  equals,
+  str,
+  typeError,
+  typeName,
+  undefinedError,
+} from '../../../shared/value/python.ts'
+import { Callable, isNumber, Undefined, type Value } from '../../../shared/value/value.ts'
 import type { Arg, Test, Tests } from '../runtime/plugin.ts'
 import { tryListOf } from '../runtime/sequence.ts'
 
@@ -66,7 +66,7 @@ export const VALUE_TESTS: Tests = {
   number: about((value) => numeric(value) !== undefined),
   integer: about((value) => isInt(value)),
   float: about((value) => isNumber(value) && isFloat(value)),
-  mapping: about((value) => isDict(value) || value instanceof LazyDict),
+  mapping: about((value) => typeName(value) === 'dict'),
   sequence: about((value) => tryListOf(value) !== undefined),
   iterable: { acceptsUndefined: true, passesUnknown: true, run: isIterable },
   callable: about((value) => value instanceof Callable),

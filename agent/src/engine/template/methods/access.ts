@@ -15,10 +15,10 @@ import {
 } from '../../../shared/value/value.ts'
 import { writtenText } from '../../../shared/value/written-text.ts'
 import { CallableObject, TemplateObject } from '../runtime/objects.ts'
-import { Group } from '../runtime/operators.ts'
+import { NamedTuple } from '../runtime/operators.ts'
 import { indexOf } from '../runtime/slice.ts'
 import { characters, isAscii } from '../runtime/text.ts'
-import { timeMember } from '../runtime/time.ts'
+import { timeMember } from '../time/members.ts'
 import { dictMethods } from './dict.ts'
 import { listMethods, tupleMethods } from './list.ts'
 import type { Method, Methods } from './method.ts'
@@ -86,8 +86,9 @@ export function subscript(target: Value, key: Value, at: () => Position): Value 
 /** A key's or an index's value; undefined when there is none. */
 export function member(target: Value, key: Value): Value | undefined {
   if (isDict(target) || target instanceof LazyDict) return dictGet(target, key)
-  if (target instanceof Group && key === 'grouper') return target[0]
-  if (target instanceof Group && key === 'list') return target[1]
+  if (target instanceof NamedTuple && typeof key === 'string') {
+    return target[target.names.indexOf(key)]
+  }
   if (target instanceof CallableObject) return target.members.get(key)
   if (target instanceof Timestamp && typeof key === 'string') return timeMember(target, key)
   const index = indexOf(key)

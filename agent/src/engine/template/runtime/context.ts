@@ -29,8 +29,8 @@ export interface TemplateContext {
   readonly readTemplate?: (name: string, at: Position) => { text: string; file: string }
   /** Asks the machine that templates run on about a path, for tests such as `is file`. */
   readonly pathTest?: (test: string, path: string, other?: string) => boolean | Unknown
-  /** The same for the filters realpath, expanduser and expandvars, and `abspath` for relpath. */
-  readonly pathFilter?: (filter: string, path: string) => string
+  /** The same for realpath, expanduser, expandvars and fileglob, and `abspath` for relpath. */
+  readonly pathFilter?: (filter: string, path: string) => string | string[]
   /** The wall clock in milliseconds since 1970, for `now()` and `strftime`. */
   readonly now?: () => number
   /** The local zone at an instant; Greenwich's where it is not given. */

@@ -1,4 +1,5 @@
 // Python's format specifications: `{:>8}`, `{:05.1f}`, `{:,}`, and `str.format` with its fields.
+
 import { boundText, checkTextLength } from '../../../shared/value/budget.ts'
 import {
   isFloat,
@@ -9,7 +10,8 @@ import {
   toNumber,
 } from '../../../shared/value/number.ts'
 import { repr, str, typeError, typeName } from '../../../shared/value/python.ts'
-import type { Value } from '../../../shared/value/value.ts'
+import { Timestamp, type Value } from '../../../shared/value/value.ts'
+import { formatTimestamp } from '../time/strftime.ts'
 import { characters } from './text.ts'
 
 const SPEC = /^(?:(.)?([<>=^]))?([-+ ])?(#)?(0)?(\d+)?([,_])?(?:\.(\d+))?([a-zA-Z%])?$/su
@@ -17,6 +19,7 @@ const SPEC = /^(?:(.)?([<>=^]))?([-+ ])?(#)?(0)?(\d+)?([,_])?(?:\.(\d+))?([a-zA-
 /** Python's format(value, spec). */
 function formatValue(value: Value, spec: string): string {
   if (spec === '') return str(value)
+  if (value instanceof Timestamp) return formatTimestamp(spec, value)
   const parts = SPEC.exec(spec)
   if (parts === null) throw typeError(`invalid format specifier '${spec}'`)
   const [, fill, align, sign = '-', alternate, zero, width, group, digits, type] = parts

@@ -11,17 +11,11 @@ import {
   tooBig,
 } from '../../../shared/value/number.ts'
 import { str, typeError, typeName, undefinedError } from '../../../shared/value/python.ts'
-import {
-  Float,
-  float,
-  Timestamp,
-  Tuple,
-  Undefined,
-  type Value,
-} from '../../../shared/value/value.ts'
+import { Duration } from '../../../shared/value/time.ts'
+import { Float, float, Tuple, Undefined, type Value } from '../../../shared/value/value.ts'
 import { asWritten } from '../../../shared/value/written-text.ts'
+import { addTimes, divideTimes, multiplyTimes, subtractTimes } from '../time/arithmetic.ts'
 import { formatPercent } from './format.ts'
-import { timeDifference } from './time.ts'
 
 type Numeric = number | bigint | Float
 
@@ -36,6 +30,8 @@ export function add(a: Value, b: Value): Value {
     const [left, right] = [asWritten(a), asWritten(b)]
     if (typeof left === 'string' && typeof right === 'string') return boundText(left + right)
   }
+  const time = addTimes(a, b)
+  if (time !== undefined) return time
   const [x, y] = numbers('+', a, b)
   if (typeof x === 'number' && typeof y === 'number' && bothInts(x, y)) {
     const sum = x + y
@@ -45,13 +41,14 @@ export function add(a: Value, b: Value): Value {
 }
 
 export function subtract(a: Value, b: Value): Value {
-  if (a instanceof Timestamp && b instanceof Timestamp) return timeDifference(a, b)
+  const time = subtractTimes(a, b)
+  if (time !== undefined) return time
   const [x, y] = numbers('-', a, b)
   return bothInts(x, y) ? int(toBigInt(x) - toBigInt(y)) : float(toNumber(x) - toNumber(y))
 }
 
 export function multiply(a: Value, b: Value): Value {
-  const repeated = repeat(a, b) ?? repeat(b, a)
+  const repeated = repeat(a, b) ?? repeat(b, a) ?? multiplyTimes(a, b)
   if (repeated !== undefined) return repeated
   const [x, y] = numbers('*', a, b)
   return bothInts(x, y) ? int(toBigInt(x) * toBigInt(y)) : float(toNumber(x) * toNumber(y))
@@ -75,12 +72,16 @@ function repeat(what: Value, count: Value): Value | undefined {
 }
 
 export function divide(a: Value, b: Value): Value {
+  const time = divideTimes(a, b, false)
+  if (time !== undefined) return time
   const [x, y] = numbers('/', a, b)
   if (toNumber(y) === 0) throw typeError('division by zero')
   return float(toNumber(x) / toNumber(y))
 }
 
 export function floorDivide(a: Value, b: Value): Value {
+  const time = divideTimes(a, b, true)
+  if (time !== undefined) return time
   const [x, y] = numbers('//', a, b)
   if (toNumber(y) === 0) throw typeError('integer division or modulo by zero')
   if (!bothInts(x, y)) return float(Math.floor(toNumber(x) / toNumber(y)))
@@ -122,6 +123,7 @@ export function power(a: Value, b: Value): Value {
 }
 
 export function negate(a: Value): Value {
+  if (a instanceof Duration) return new Duration(-a.micros)
   const x = operand('-', a)
   return isFloat(x) ? float(-toNumber(x)) : int(-toBigInt(x))
 }
@@ -166,8 +168,17 @@ function bothInts(x: Numeric, y: Numeric): boolean {
   return !isFloat(x) && !isFloat(y)
 }
 
-/** What groupby gives: a pair that also has names for its two parts. */
-export class Group extends Tuple {}
+/** A tuple whose items also have names, as groupby and isocalendar give. */
+export class NamedTuple extends Tuple {
+  names: readonly Value[] = []
+}
+
+export function namedTuple(items: Readonly<Record<string, Value>>): NamedTuple {
+  const made = new NamedTuple()
+  made.names = Object.keys(items)
+  made.push(...Object.values(items))
+  return made
+}
 
 export function tuple(items: Iterable<Value>): Tuple {
   const made = new Tuple()
