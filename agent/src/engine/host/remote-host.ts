@@ -111,7 +111,7 @@ export class RealHost implements Host {
   async user(name: string): Promise<UserState | null> {
     const word = quoteWord(name)
     const answer = await this.ask(
-      `LC_ALL=C getent passwd -- ${word} && { getent shadow -- ${word} || echo; } && id -Gn -- ${word}`,
+      `LC_ALL=C getent passwd -- ${word} && { getent shadow -- ${word} || echo; } && { id -Gn -- ${word} || :; }`,
     )
     return parseUser(answer)
   }
