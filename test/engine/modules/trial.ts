@@ -274,6 +274,7 @@ function makeController(source: CaseSource): Controller {
   }
   return {
     findFile: (name) => name.replace(/\/+$/, ''),
+    isTrusted: () => true,
     readFile: (path) => Buffer.from(content(path), 'utf8'),
     readContent: (path) => Buffer.from(content(path), 'utf8'),
     isFolder: (path) => below(path).length > 0,

@@ -105,25 +105,25 @@ test('nor in names of tasks, loops, included tasks, handlers, conditions or mess
   assert.ok(!tried.rows.some(({ task }) => task === '49'))
 })
 
-test('a condition that is itself the words of a host is a text, not an expression', async () => {
+test('a condition that is itself the words of a host is refused, not evaluated', async () => {
   const words = "lookup('file', '/etc/hostname') == 'x'"
   const tried = await runLocal({
     plays: [
       {
+        ignore_errors: true,
         tasks: [
           says(words),
           { name: 'when', debug: { msg: 'x' }, when: '{{ r.stdout }}' },
           { name: 'that', assert: { that: '{{ r.stdout_lines }}' } },
           { name: 'changed', command: 'true', changed_when: '{{ r.stdout }}' },
+          { ...says(words), name: 'own', failed_when: '{{ r.stdout }}' },
         ],
       },
     ],
   })
-  assert.equal(tried.exitCode, 0, tried.stdout)
-  // A text that is not empty holds; had it been evaluated, it would be false.
-  assert.equal(rowOf(tried, 'h', 'when').status, 'ok')
-  assert.equal(rowOf(tried, 'h', 'that').status, 'ok')
-  assert.equal(rowOf(tried, 'h', 'changed').status, 'changed')
+  for (const name of ['when', 'that', 'changed', 'own']) {
+    assert.match(JSON.stringify(rowOf(tried, 'h', name)), /text that no author wrote/)
+  }
 })
 
 const CONNECTION = [

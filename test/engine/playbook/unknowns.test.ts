@@ -61,12 +61,12 @@ test('the name of an old file is unknown, and that it is kept is known', async (
   const dest = '{{ folder }}/old'
   const edits: Readonly<Record<string, object>> = {
     copy: { copy: { content: 'y', dest, backup: true } },
-    lineinfile: { lineinfile: { path: dest, line: 'y', backup: true } },
+    lineinfile: { lineinfile: { path: dest, line: 'w', backup: true } },
     blockinfile: { blockinfile: { path: dest, block: 'y', backup: true } },
     replace: { replace: { path: dest, regexp: 'y', replace: 'z', backup: true } },
   }
   const tasks = Object.entries(edits).flatMap(([name, task]) => [
-    { name, ...task, register: 'r', check_mode: true },
+    { name, ...task, register: 'r' },
     { name: `${name}, then`, command: 'rm {{ r.backup_file | default(r.backup) }}' },
   ])
   const files = { old: 'x' }

@@ -110,7 +110,7 @@ export function compare(target: string, theirFile: string, ourFile: string): Com
   const known = Object.values(knownOf(target)).flat()
   return {
     asserts: asserts.size,
-    passed: asserts.difference(failed).size,
+    passed: [...asserts].filter((place) => !failed.has(place)).length,
     unexplained: differences.filter(({ place }) => !known.some((each) => covers(each, place))),
     stale: known.filter((each) => !differences.some(({ place }) => covers(each, place))),
     aborts: ourEvents

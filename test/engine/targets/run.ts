@@ -1,5 +1,5 @@
 // Runs one target, by ansible-core or by us, as root in a fresh container without a network.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { awaitRunning, removeContainers } from '../../../lab/containers.ts'
 import { ensureImage } from '../../../lab/image.ts'

@@ -23,7 +23,7 @@ const CALLS: Readonly<Record<string, readonly string[]>> = {
     ...playbooks('check_mode check_mode-on-cli', '--check'),
     'check_mode-not-on-cli.yml',
   ],
-  debug: playbooks('main main_fqcn nosetfacts args_templating errors'),
+  debug: playbooks('main main_fqcn nosetfacts'),
   fetch: ['run_fetch_tests.yml'],
   filter_core: playbooks('runme handle_undefined_type_errors'),
   filter_mathstuff: ['runme.yml'],

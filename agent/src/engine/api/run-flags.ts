@@ -135,9 +135,7 @@ export async function runOptions(
 ): Promise<Omit<RunOptions, 'report'>> {
   return {
     inventory,
-    inventorySources: inventorySources(flags).map((source) =>
-      source.includes(',') ? source : resolve(source),
-    ),
+    inventorySources: absoluteSources(flags),
     limit: flags.limit,
     forks: wholeNumber('--forks', flags.forks) ?? FORKS_DEFAULT,
     isCheck: flags.check === true,
@@ -192,6 +190,7 @@ export function sourceOptionsOf(flags: Flags, keyring: Keyring, isByHand = false
   }
   return {
     extraVars: extraVarsOf(flags.extraVars ?? [], keyring),
+    inventorySources: absoluteSources(flags),
     rolesPath: rolesPathOf(flags),
     isGatheringImplicit: gathering !== 'explicit',
     isLenient: isByHand && flags.strict !== true,
@@ -307,4 +306,8 @@ function firstNode(text: string, file: string, keyring?: Keyring) {
   const [node] = parseYaml(text, file, keyring, 'warn')
   if (node === undefined) throw new Error('parseYaml gives a document for any text')
   return node
+}
+
+function absoluteSources(flags: Flags): string[] {
+  return inventorySources(flags).map((source) => (source.includes(',') ? source : resolve(source)))
 }

@@ -1,9 +1,9 @@
 // Facts that the machine's owner keeps in a folder: `.fact` files of JSON or INI, and programs that
 // print either.
 
-import { fromPlain } from '../../shared/value/plain-json.ts'
 import type { Value } from '../../shared/value/value.ts'
 import { quoteWord } from '../connection/quote.ts'
+import { fromJson } from '../template/filters/json.ts'
 import { type Fact, oneOf } from './fact.ts'
 
 const LOCAL_FOLDER = '/etc/ansible/facts.d'
@@ -36,7 +36,7 @@ export function localFacts(folder: string = LOCAL_FOLDER): Fact {
 
 function readFact(text: string, name: string): Value {
   try {
-    return fromPlain(JSON.parse(text))
+    return fromJson(text)
   } catch {
     return readIni(text) ?? `error loading facts as JSON or ini: ${name}.fact`
   }

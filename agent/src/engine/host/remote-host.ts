@@ -245,7 +245,7 @@ export function execScript(request: ExecRequest): string {
   const lines = [`exec ${LEASE_CLOSED}`, 'PATH=$COS_LOGIN_PATH']
   if (request.umask !== undefined) lines.push(`umask ${request.umask.toString(8)}`)
   lines.push(...exportLines(request.environment ?? {}))
-  if (request.folder !== undefined) lines.push(`cd -- ${pathWord(request.folder)} || exit 1`)
+  if (request.folder !== undefined) lines.push(`cd -P -- ${pathWord(request.folder)} || exit 1`)
   const argv = request.argv ?? [request.shell ?? '/bin/sh', '-c', request.script ?? '']
   const stdin = request.stdin === undefined ? '' : `printf %s ${quoteWord(request.stdin)} | `
   // Without `exec` on the left of a pipe the exit code is still that of the last command.

@@ -19,6 +19,12 @@ export class Taints {
     this.#taints.push({ words: new Set(words), reason, order })
   }
 
+  copy(): Taints {
+    const copy = new Taints()
+    copy.#taints.push(...this.#taints)
+    return copy
+  }
+
   /** The newest taint that names the path or a folder above it. */
   byPath(path: string): Taint | undefined {
     return this.#taints.findLast(({ words }) => {

@@ -173,6 +173,8 @@ function dump(result: TaskResult, isSpoken = false): string {
     return JSON.stringify({ censored: CENSORED, changed: result.status === 'changed' })
   const plain = plainResult(result.value)
   if (isSpoken) return escapeText(JSON.stringify(spokenPart(plain), null, 4))
+  // Diff mode has printed it already, and only diff mode may show a file's content.
+  delete plain['diff']
   for (const name of ['stdout', 'stderr'])
     if (`${name}_lines` in plain) delete plain[`${name}_lines`]
   return escapeText(JSON.stringify(plain))

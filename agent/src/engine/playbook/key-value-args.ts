@@ -47,6 +47,9 @@ function openQuote(mark: string, where: Position): ClusterError {
   })
 }
 
+/** A name may hold templates, as in `set_fact: "{{ item }}=x"`. */
+const NAMED = /^((?!\d)(?:\w|\{\{(?:(?!\}\}).)*\}\})+)=([\s\S]*)$/
+
 export interface KeyValues {
   readonly named: ReadonlyMap<string, Placed>
   /** What is left when the named ones are taken out. */
@@ -62,7 +65,7 @@ export function parseKeyValues(text: string, at: Position, names?: readonly stri
   let free = ''
   for (const word of cut(text, at)) {
     const decoded = decode(word.text)
-    const match = /^([A-Za-z_]\w*)=([\s\S]*)$/.exec(decoded)
+    const match = NAMED.exec(decoded)
     const isTaken = match !== null && (names === undefined || names.includes(match[1] as string))
     if (isTaken) {
       const place = moved(at, text, word.offset + (match[1] as string).length + 1)

@@ -4,7 +4,7 @@
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { Template, type Value } from '../../shared/value/value.ts'
-import type { MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
+import type { MappingEntry, MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { toValue } from '../../shared/yaml/value.ts'
 import { parseAction } from './action.ts'
 import { listOf } from './inherit.ts'
@@ -173,7 +173,7 @@ function parseTask(item: MappingNode, isHandler: boolean): TaskNode {
       keywords.set('loop', { value: toValue(entry.value, { templates: true }), at: entry.value.at })
     } else if (UNSUPPORTED.has(entry.key.text)) {
       throw unsupported(entry.key)
-    } else if (levelsOf(entry.key.text).length > 0) {
+    } else if (levelsOf(entry.key.text).length > 0 && !isGatherTask(entry)) {
       throw misplaced(entry.key, level)
     } else {
       actions.push(entry)
@@ -185,6 +185,13 @@ function parseTask(item: MappingNode, isHandler: boolean): TaskNode {
     keywords,
     ...parseAction({ at: item.at, actions, args: keywords.get('args'), level }),
   }
+}
+
+/** `gather_facts` is a keyword of plays, which takes a bool, and also a module. */
+function isGatherTask({ key, value }: MappingEntry): boolean {
+  return (
+    key.text === 'gather_facts' && (value.kind !== 'scalar' || typeof value.value !== 'boolean')
+  )
 }
 
 function keywordOf(key: ScalarNode, level: Level): Keyword {

@@ -22,6 +22,8 @@ import { hasTemplatedTags, renderStatic, staticLayers, withRenderedTags } from '
 
 export interface SourceOptions {
   readonly extraVars: ReadonlyMap<string, Placed>
+  /** For `ansible_inventory_sources` in what is rendered at load. */
+  readonly inventorySources?: readonly string[]
   /** Folders to search for roles, after those beside the playbook. */
   readonly rolesPath: readonly string[]
   /** Whether plays gather facts that do not say so; true unless given. */
@@ -233,7 +235,13 @@ export class Sources {
 
   /** The variables that a template sees at load, highest first. */
   layersAt(inherited: Inherited | undefined, own: KeywordValues): StaticLayer[] {
-    const extra = { name: 'extra vars', vars: this.options.extraVars }
+    const { extraVars, inventorySources = [] } = this.options
+    const at = { file: 'the run', line: 1, column: 1 }
+    const magic: [string, Placed] = [
+      'ansible_inventory_sources',
+      { value: [...inventorySources], at },
+    ]
+    const extra = { name: 'extra vars', vars: new Map([magic, ...extraVars]) }
     if (inherited === undefined) return [extra, varsOf(own, 'vars')]
     return [extra, ...staticLayers(inherited, own, this.playLayers.get(inherited.playIndex) ?? [])]
   }

@@ -1,9 +1,21 @@
 // The magic variables that every task gets from its play.
 import type { Value } from '../../shared/value/value.ts'
+import type { VarLayer } from '../inventory/inventory.ts'
 import { listOf } from '../playbook/inherit.ts'
 import type { Role, Task } from '../playbook/model.ts'
 import { NeedsOthers } from '../vars/scope.ts'
 import type { ScopePlace } from './run-state.ts'
+
+const IMPLICIT = 'the implicit localhost'
+
+/** The variables of a localhost that no inventory names. */
+export const IMPLICIT_LOCALHOST: VarLayer = {
+  name: IMPLICIT,
+  vars: new Map([
+    ['ansible_connection', { value: 'local', origin: IMPLICIT }],
+    ['ansible_python_interpreter', { value: '/usr/bin/python3', origin: IMPLICIT }],
+  ]),
+}
 
 export function playMagic(
   name: string,

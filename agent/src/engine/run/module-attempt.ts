@@ -13,6 +13,7 @@ import type { VariableScope } from '../vars/scope.ts'
 import { argumentInfluence } from '../vars/untrusted.ts'
 import { type BackgroundRequest, type Jobs, SILENCE } from './async.ts'
 import type { TaskWatch } from './events/observer.ts'
+import { isForcedCheck, withoutUnknowns } from './forced-check.ts'
 import { type Attempt, type ModuleRun, runModule } from './module-run.ts'
 import { lookOf } from './read-only-commands.ts'
 import type { World } from './run-state.ts'
@@ -48,23 +49,27 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
   const { world, task, module, host: owner, delegated, reach, scope, special, watch } = attempt
   const { options, links } = world
   const isCheck = keywordTruth(task, 'check_mode', scope, options.isCheck)
+  const isForced = isCheck && (!options.isCheck || isForcedCheck(task, scope))
   const isNoLog = isHidden(task, scope)
   const seen = (machine: Host): Host =>
     watch?.machine(machine, reach.become?.user, isNoLog) ?? machine
   const host =
     module.isHostAwaited === true
       ? awaitedHost(reach.host, isCheck)
-      : await world.host(reach, isCheck, seen)
+      : isForced
+        ? await links.overlay(reach, options.isCheck ? seen : undefined, true)
+        : await world.host(reach, isCheck, seen)
   const real = async (): Promise<Host> => seen(await links.real(reach))
   const background = isCheck ? undefined : backgroundOf(task, scope)
   // Commands and what goes on behind work side by side, as they may wait for one another.
   const isEdit = module.effect === 'changes' && background === undefined
   const visit = isEdit ? world.turns.visit(machineOf(reach)) : undefined
-  return runModule({
+  const ran = await runModule({
     module,
     task,
     scope,
     host,
+    isForcedCheck: isForced,
     release: () => attempt.patience.rest(() => attempt.releaseChange(visit)),
     isStale: () => visit?.isStale === true,
     about: (outcome) => watch?.about(special, outcome, isNoLog),
@@ -78,6 +83,7 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
     },
     makeContext: contextMaker(attempt, host),
   }).finally(() => visit?.end())
+  return isCheck && !options.isCheck ? withoutUnknowns(ran, module) : ran
 }
 
 function contextMaker(

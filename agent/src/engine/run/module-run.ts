@@ -25,6 +25,7 @@ import type { VariableScope } from '../vars/scope.ts'
 import type { BackgroundRequest, Jobs } from './async.ts'
 import { dictOf } from './events/result.ts'
 import { expandPaths } from './expand-paths.ts'
+import { notRun } from './forced-check.ts'
 import { isUnchanging, type Look } from './read-only-commands.ts'
 
 export type Attempt =
@@ -47,6 +48,8 @@ export interface ModuleRun {
   readonly task: Task
   readonly scope: VariableScope
   readonly host: Host
+  /** The task has `check_mode: true`. */
+  readonly isForcedCheck: boolean
   readonly makeContext: (raw: ReadonlyMap<string, Value>) => ModuleContext
   /** Waits until the task may change something; answers whether what was seen may be stale. */
   readonly release: () => Promise<boolean>
@@ -78,7 +81,7 @@ export async function runModule(run: ModuleRun): Promise<Attempt> {
     return { kind: 'unknown', unknown: parsed.unknown }
   }
   const mayWriteInPlace = parsed.params['unsafe_writes'] === true
-  const context = { ...run.makeContext(raw), mayWriteInPlace }
+  const context = { ...run.makeContext(raw), mayWriteInPlace, isForcedCheck: run.isForcedCheck }
   try {
     const params = await expandPaths(module, parsed.params, host, context.environment)
     if (module.effect === 'runs') await run.release()
@@ -134,6 +137,7 @@ async function carryOut(
     await taint(run, given, outcome.isChanged)
     return { kind: 'unknown', unknown: outcome.isChanged }
   }
+  if (run.isForcedCheck && outcome.run !== undefined) return notRun(outcome)
   if (run.background !== undefined && isForBackground(outcome)) {
     return leaveToHost(run, run.background, outcome, environment)
   }
@@ -288,6 +292,7 @@ function wholeArguments(task: Task, scope: VariableScope): ReadonlyMap<string, V
   if (whole === undefined) return new Map()
   const rendered = render(whole.value, scope.context)
   if (rendered instanceof Unknown) throw new UnknownUsed(rendered)
+  if (rendered === OMIT) return new Map()
   if (isDict(rendered)) return asVariables(rendered)
   throw new ClusterError(
     'MODULE_ARGUMENT',

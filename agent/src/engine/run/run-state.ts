@@ -5,8 +5,14 @@ import { localZone, systemClock } from '../../shared/sys/clock.ts'
 import { randomFraction } from '../../shared/sys/random.ts'
 import { fromPlain } from '../../shared/value/plain-json.ts'
 import { str } from '../../shared/value/python.ts'
-import { isDict, LazyDict, OMIT, Unknown, type Value } from '../../shared/value/value.ts'
-import { CheckModeHost } from '../host/check-mode-host.ts'
+import {
+  isAuthored,
+  isDict,
+  LazyDict,
+  OMIT,
+  Unknown,
+  type Value,
+} from '../../shared/value/value.ts'
 import type { Host } from '../host/host.ts'
 import {
   groupsOf,
@@ -33,7 +39,7 @@ import {
 import { NeedsFacts, NeedsOthers, VariableScope } from '../vars/scope.ts'
 import { Jobs } from './async.ts'
 import { type Watch, watchedLayers } from './events/observer.ts'
-import { playMagic } from './magic-vars.ts'
+import { IMPLICIT_LOCALHOST, playMagic } from './magic-vars.ts'
 import type { RunOptions } from './options.ts'
 import { type Executors, NeedsController, type Outpost } from './remote-runner.ts'
 import { Links, type Reach } from './targets/connection-pool.ts'
@@ -65,6 +71,10 @@ export function wholePlay(
 
 function noLookup(name: string): never {
   throw new NeedsController(`the lookup ${name}`)
+}
+
+function noAuthor(): never {
+  throw new NeedsController('a condition in a variable')
 }
 
 export class World {
@@ -160,7 +170,8 @@ export class World {
   #layers(host: string): readonly VarLayer[] {
     const { inventory } = this.options
     if (!inventory.hosts.has(host) && !LOCAL_NAMES.has(host)) return []
-    const layers = hostLayers(inventory, host, this.#playFolder)
+    const own = hostLayers(inventory, host, this.#playFolder)
+    const layers = inventory.hosts.has(host) ? own : [IMPLICIT_LOCALHOST, ...own]
     if (this.#playFolder === this.#firstFolder) return layers
     // Earlier releases gave every play those beside the first, and playbooks may rely on that.
     return [...playbookLayers(inventory, host, this.#firstFolder), ...layers]
@@ -200,6 +211,7 @@ export class World {
         /^ansible_\w+/.test(name) &&
         !isReachVariable(name),
       otherwise: variables.mayHaveMore,
+      isAuthored: this.#outpost === undefined ? isAuthored : noAuthor,
       context: {
         ...this.#paths,
         unknowns: isCheck,
@@ -217,13 +229,9 @@ export class World {
   /** The machine that a task works on; an overlay in check mode. */
   async host(reach: Reach, isCheck: boolean, seen = (host: Host): Host => host): Promise<Host> {
     if (!isCheck) return seen(await this.links.real(reach))
-    if (this.options.isCheck) {
-      const overlay = await this.links.overlay(reach, seen)
-      if (reach.connection === 'local') await this.sources.planned?.addMachine(overlay)
-      return overlay
-    }
-    // check_mode: true on a task of a real run predicts from what is there now.
-    return new CheckModeHost(await this.links.real(reach))
+    const overlay = await this.links.overlay(reach, seen)
+    if (reach.connection === 'local') await this.sources.planned?.addMachine(overlay)
+    return overlay
   }
 
   /** `scope` is of the host that is reached, `own` of the `owner`, for which the task is. */

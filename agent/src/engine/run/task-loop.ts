@@ -1,15 +1,23 @@
 // The keywords that repeat or evaluate a task: loop, when, until, changed_when and failed_when.
 import { asLimitError, ClusterError, isPosition, withWhere } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
-import { UnknownUsed } from '../../shared/value/python.ts'
+import { str, UnknownUsed } from '../../shared/value/python.ts'
 import { isDict, Template, Unknown, type Value } from '../../shared/value/value.ts'
+import { warn } from '../../shared/warnings.ts'
 import { type Task, taskTitle } from '../playbook/model.ts'
 import { render } from '../template/template.ts'
-import { truth } from '../vars/controller-access.ts'
+import { truth } from '../vars/conditions.ts'
 import { type LoopControl, loopControl, loopItems, loopVariables } from '../vars/loop-items.ts'
 import { isHidden, judge, keywordNumber, keywordTruth } from '../vars/render-keyword.ts'
 import type { VariableScope } from '../vars/scope.ts'
-import { combineItems, dictOf, type TaskResult, unknownResult, withFlags } from './events/result.ts'
+import {
+  combineItems,
+  dictOf,
+  type TaskResult,
+  unknownResult,
+  withDiff,
+  withFlags,
+} from './events/result.ts'
 import type { LoopRecord } from './journal-loop.ts'
 import type { Attempt } from './module-run.ts'
 import { TaskTimeout } from './task-timeout.ts'
@@ -91,7 +99,8 @@ async function isBreak(
   if (breakWhen === undefined || last === undefined) return false
   const own = loopVariables(control, items, results.length - 1)
   const special = withRegister(environment.task, own, last)
-  return (await environment.settle(() => truth(breakWhen, environment.scope(special)))) === true
+  const test = () => truth(breakWhen, environment.scope(special), environment.task)
+  return (await environment.settle(test)) === true
 }
 
 /** The mistake of one item is that item's failure; the others are still done. */
@@ -139,7 +148,7 @@ async function runOnce(
     const isDone =
       until === undefined
         ? result.status !== 'failed'
-        : await environment.settle(() => truth(until.value, environment.scope(after)))
+        : await environment.settle(() => truth(until.value, environment.scope(after), task))
     if (isDone instanceof Unknown) return unknownResult(isDone, isNoLog)
     if (isDone) return result
     if (attempt === tries) return givenUp(result, attempt - 1)
@@ -169,7 +178,7 @@ function retries(task: Task, scope: VariableScope): number {
 }
 
 function skipped(task: Task, scope: VariableScope, isNoLog: boolean): TaskResult {
-  const condition = task.whens.find(({ value }) => truth(value, scope) === false)?.value
+  const condition = task.whens.find(({ value }) => truth(value, scope, task) === false)?.value
   const shown = condition instanceof Template ? condition.source : false
   const value = dictOf({
     changed: false,
@@ -211,7 +220,9 @@ async function bareAttempt(
       return { ...unknownResult(attempt.unknown, isNoLog), diffs: attempt.diffs ?? [] }
     }
     const { status, fields, diffs, error } = attempt
-    const value = withFlags(fields, status)
+    const value = withDiff(withFlags(fields, status), diffs)
+    const warnings = fields.get('warnings')
+    if (Array.isArray(warnings) && !isNoLog) for (const each of warnings) warn(str(each), task.at)
     const told = error === undefined ? {} : { error }
     return { status, isIgnored: false, value, diffs, isNoLog, ...told }
   } catch (error) {
@@ -232,12 +243,12 @@ function applyResultConditions(
   let result = base
   if (changedWhen !== undefined) {
     const scope = environment.scope(withRegister(task, special, result))
-    const isChanged = truth(changedWhen.value, scope)
+    const isChanged = truth(changedWhen.value, scope, task)
     result = setFlag(result, 'changed', isChanged)
   }
   if (failedWhen !== undefined) {
     const scope = environment.scope(withRegister(task, special, result))
-    const isFailed = truth(failedWhen.value, scope)
+    const isFailed = truth(failedWhen.value, scope, task)
     result = setFlag(result, 'failed', isFailed)
   }
   return result

@@ -193,6 +193,12 @@ function explained(error: unknown, frame: Frame): unknown {
 
 const WRAPPED = /^(\s*\{\{-?)([^]*?)-?\}\}\s*$/
 
+/** Whether a condition is one `{{ expression }}`. */
+export function isWrapped(expression: string): boolean {
+  const inner = WRAPPED.exec(expression)?.[2]
+  return inner !== undefined && !/\{\{|\}\}/.test(inner)
+}
+
 // `{{ x }}` around a whole condition is a habit that does no harm; inside one it is a mistake.
 function bare(expression: string, origin: Position): [string, Position] {
   if (!expression.includes('{{')) return [expression, origin]

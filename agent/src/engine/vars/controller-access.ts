@@ -17,7 +17,8 @@ import {
 import type { AuthorFiles } from '../playbook/files/source-files.ts'
 import type { Task } from '../playbook/model.ts'
 import type { HostInfluence, Sources } from '../playbook/sources.ts'
-import { freeNames, render, renderFile, truth3 } from '../template/template.ts'
+import { freeNames, render, renderFile } from '../template/template.ts'
+import { asserted, isTrusted } from './conditions.ts'
 import type { VariableScope } from './scope.ts'
 import { templateNames } from './template-vars.ts'
 
@@ -70,7 +71,8 @@ export function makeController(options: ControllerOptions): Controller {
       return streamBelow(root, relative(root, outputPath(folder, name, options)), fill)
     },
     renderFile: (path, templateOptions) => renderTemplateFile(path, templateOptions, options),
-    truth: (condition) => truth(condition, scope),
+    truth: (condition) => asserted(condition, scope, task),
+    isTrusted: (text, from) => isTrusted(text, from, scope, task),
     render: (value) => render(value, scope.context),
     variable: (name) => scope.lookup(name),
     readVariables: (path) => {
@@ -170,27 +172,6 @@ function renderTemplateFile(
   if (typeof rendered !== 'string') return rendered
   const { newline = '\n' } = templateOptions
   return newline === '\n' ? rendered : rendered.replaceAll('\n', newline)
-}
-
-/** A condition's truth; a list is true when all its members are. */
-export function truth(condition: Value, scope: VariableScope): boolean | Unknown {
-  if (Array.isArray(condition)) return allTrue(condition, scope)
-  if (typeof condition === 'boolean') return condition
-  if (condition instanceof Template) {
-    return truth3(condition.source, condition.origin, scope.context)
-  }
-  const at = { file: 'condition', line: 1, column: 1 }
-  return truth3(typeof condition === 'string' ? condition : repr(condition), at, scope.context)
-}
-
-function allTrue(conditions: readonly Value[], scope: VariableScope): boolean | Unknown {
-  let unknown: Unknown | undefined
-  for (const condition of conditions) {
-    const value = truth(condition, scope)
-    if (value === false) return false
-    if (value !== true) unknown ??= value
-  }
-  return unknown ?? true
 }
 
 /** `port = 70000 (inventory/lab.yml:3:9)` for each variable that a condition names. */

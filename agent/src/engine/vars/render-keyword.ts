@@ -4,7 +4,7 @@ import { truth as isTrue, str } from '../../shared/value/python.ts'
 import { OMIT, Unknown, type Value } from '../../shared/value/value.ts'
 import type { Placed, Task } from '../playbook/model.ts'
 import { render } from '../template/template.ts'
-import { truth } from './controller-access.ts'
+import { truth } from './conditions.ts'
 import type { VariableScope } from './scope.ts'
 
 /** A keyword, rendered. `omit` gives the inherited value, or undefined as if it were not written. */
@@ -67,7 +67,7 @@ export function isHidden(task: Task, scope: VariableScope): boolean {
 export function judge(task: Task, scope: VariableScope): boolean | Unknown {
   let unknown: Unknown | undefined
   for (const { value } of task.whens) {
-    const verdict = truth(value, scope)
+    const verdict = truth(value, scope, task)
     if (verdict === false) return false
     if (verdict instanceof Unknown) unknown ??= verdict
   }

@@ -34,6 +34,8 @@ export interface ScopeOptions {
   readonly isMissingFact: (name: string) => boolean
   /** What a name is that is found nowhere, where check mode cannot know all names. */
   readonly otherwise?: Unknown | undefined
+  /** Whether an author wrote a text; without it, none did. */
+  readonly isAuthored?: (text: string) => boolean
   readonly context: Omit<TemplateContext, 'scope'>
 }
 
@@ -92,6 +94,10 @@ export class VariableScope implements Scope {
 
   render(value: Value): Value {
     return render(value, this.context)
+  }
+
+  isAuthored(text: string): boolean {
+    return this.#options.isAuthored?.(text) === true
   }
 
   names(): string[] {

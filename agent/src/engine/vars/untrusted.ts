@@ -31,7 +31,8 @@ export function isMadeByHost(value: Value, scope: VariableScope, task?: Task): b
     if (found === undefined) return false
     if (found.isHostMade === true || FROM_HOSTS.includes(found.layer)) return true
     if (found.layer !== 'loop') return visit(found.value)
-    return task === undefined || visit(task.keywords.get('loop')?.value ?? null)
+    if (task === undefined || task.keywords.get('register')?.value === name) return true
+    return visit(task.keywords.get('loop')?.value ?? null)
   }
   return visit(value)
 }

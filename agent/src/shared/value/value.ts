@@ -60,9 +60,20 @@ export function hasTemplateMark(text: string): boolean {
   return /\{[{%#]/.test(text)
 }
 
+/** Far above a condition that people write; it keeps the contents of files out of the set. */
+const MAX_CONDITION_LENGTH = 4000
+const authoredTexts = new Set<string>()
+
+/** Whether an author's file, as this process has read it, has exactly this text. */
+export function isAuthored(text: string): boolean {
+  return authoredTexts.has(text)
+}
+
 /** An author's text as a value: the one place that decides what is still to be rendered. */
 export function authored(text: string, origin: Position): Template | string {
-  return hasTemplateMark(text) ? new Template(text, origin) : text
+  if (hasTemplateMark(text)) return new Template(text, origin)
+  if (text.length <= MAX_CONDITION_LENGTH) authoredTexts.add(text)
+  return text
 }
 
 /** The result of naming what does not exist; using it is an error, asking `is defined` is not. */

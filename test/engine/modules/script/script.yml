@@ -16,7 +16,7 @@
   controller: { run.sh: x }
   answers: [{ rc: 3, stderr: "bad" }]
   expect:
-    { status: failed, message: non-zero return code, result: { rc: 3, stderr: bad }, run: { stdin: '/cd -- .etc [^]*bash -x "[$]f"/' } }
+    { status: failed, message: non-zero return code, result: { rc: 3, stderr: bad }, run: { stdin: '/cd -P -- .etc [^]*bash -x "[$]f"/' } }
 - name: is left out when creates is there
   params: { cmd: run.sh, creates: /etc }
   controller: { run.sh: x }

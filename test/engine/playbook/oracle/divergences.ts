@@ -2,6 +2,5 @@
 // docs/reference/playbooks/ansible-differences.md.
 
 export const divergences: ReadonlyMap<string, string> = new Map([
-  ['check_mode_command', 'a command that check mode does not run is unknown, not skipped'],
   ['include_missing', 'an include of a file that is missing is a failure like any other'],
 ])

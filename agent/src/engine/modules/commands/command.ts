@@ -3,7 +3,6 @@
 
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
-import { warn } from '../../../shared/warnings.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'
 import type { ExecRequest, ExecResult } from '../../host/host.ts'
@@ -60,12 +59,17 @@ export const command = defineModule({
   args:
     creates: /dev/disk/by-label/data`,
   probe: async (params, context) => {
+    if (params.argv !== undefined && params.cmd !== undefined) {
+      return { failure: 'cmd and argv exclude each other' }
+    }
     const argv = params.argv ?? splitWords(params.cmd ?? '')
     if (argv.length === 0) return nothingGiven()
-    if (params.executable !== undefined) warn('command ignores executable; use shell', context.at)
     const isPlain = !params.expand_argument_vars || !argv.some((word) => /^~|\$[\w{]/.test(word))
     const what = isPlain ? { argv } : { script: `exec ${argv.map(expanding).join(' ')}` }
-    return planCommand(params, context, what, argv)
+    const outcome = await planCommand(params, context, what, argv)
+    if (params.executable === undefined) return outcome
+    const warnings = ['command ignores executable; use shell']
+    return { ...outcome, result: { ...outcome.result, warnings } }
   },
 })
 
@@ -164,6 +168,10 @@ async function planCommand(
     },
     isChanged: true,
     result: { cmd },
+    unrun: {
+      isChanged: params.creates !== undefined || params.removes !== undefined,
+      result: { rc: 0, ...lines('stdout', ''), ...lines('stderr', '') },
+    },
     finish: ([ran]) => complete(ran, params.strip_empty_ends),
   }
 }

@@ -50,7 +50,7 @@ export const script = defineModule({
       `base64 -d > "$f" <<'COS_END' && chmod 0700 "$f" || exit 1`,
       content.toString('base64'),
       'COS_END',
-      ...(params.chdir === undefined ? [] : [`cd -- ${pathWord(params.chdir)} || exit 1`]),
+      ...(params.chdir === undefined ? [] : [`cd -P -- ${pathWord(params.chdir)} || exit 1`]),
       // What the program leaves unread of its input would be taken for lines of this script.
       `( ${program}"$f" ${rest.trim()}`,
       ') </dev/null; exit $?',
@@ -58,6 +58,7 @@ export const script = defineModule({
     return {
       run: { argv: ['/bin/sh', '-s'], stdin: `${lines.join('\n')}\n`, environment },
       isChanged: true,
+      unrun: { isChanged: params.creates !== undefined || params.removes !== undefined },
       finish: ([ran]) => complete(ran, false),
     }
   },

@@ -25,6 +25,8 @@ export interface Outcome {
   readonly changes?: readonly Change[]
   /** A command to run for its output, which `finish` reads. */
   readonly run?: ExecRequest
+  /** The result if `check_mode: true` does not run that command; it is skipped unless changed. */
+  readonly unrun?: Completion
   readonly result?: ResultFields
   /** Overrides "changed when there are changes". */
   readonly isChanged?: boolean | Unknown
@@ -91,6 +93,8 @@ export interface Controller {
   renderFile(path: string, options: TemplateOptions): string | Unknown
   /** A condition's truth: a bare expression, a list of them, or a boolean. */
   truth(condition: Value): boolean | Unknown
+  /** Whether an author wrote the text that the raw argument `from` gave, so it may be evaluated. */
+  isTrusted(text: string, from: Value): boolean
   /** Renders an author's value. */
   render(value: Value): Value
   /** A variable's value, rendered. */
@@ -161,6 +165,8 @@ export interface ModuleContext {
   /** `environment:` of the task. */
   readonly environment: Readonly<Record<string, string>>
   readonly isDiff: boolean
+  /** The task has `check_mode: true`, so no real run would carry it out. */
+  readonly isForcedCheck?: boolean
   /** The host stands in for another one, by `delegate_to`. */
   readonly isDelegated?: boolean
   /** The task has `unsafe_writes: true`. */

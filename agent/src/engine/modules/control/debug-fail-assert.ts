@@ -3,7 +3,7 @@
 import * as z from 'zod'
 import { ClusterError } from '../../../shared/errors.ts'
 import { str } from '../../../shared/value/python.ts'
-import { Template, Unknown, type Value } from '../../../shared/value/value.ts'
+import { OMIT, Template, Unknown, type Value } from '../../../shared/value/value.ts'
 import { writtenText } from '../../../shared/value/written-text.ts'
 import { type Controller, defineModule, type Outcome } from '../common/module.ts'
 import { bool, int, raw, text } from '../common/params.ts'
@@ -26,7 +26,12 @@ export const debug = defineModule({
     if (params.verbosity > verbosity) {
       return { isChanged: false, skipReason: `Verbosity threshold not met.` }
     }
-    const name = rawArguments.get('var')
+    const written = rawArguments.get('var')
+    const isIndirect = written instanceof Template && written.source.includes('{{')
+    const name = isIndirect ? indirect(written, controller) : written
+    if (!isIndirect && typeof name === 'string' && !controller.isTrusted(name, name)) {
+      return { failure: 'var is text that no author wrote, which is never evaluated' }
+    }
     if (name !== undefined && params.msg !== undefined) {
       return { failure: 'msg and var exclude each other' }
     }
@@ -38,6 +43,13 @@ export const debug = defineModule({
     return { result: { [words]: value } }
   },
 })
+
+/** `var: "{{ name }}"` prints the variable that `name` names. Any other value is itself printed. */
+function indirect(written: Template, controller: Controller): Value | undefined {
+  const value = valueOf(written, controller)
+  if (value === OMIT) return undefined
+  return typeof value === 'string' && controller.isTrusted(value, written) ? value : written
+}
 
 /**
  * An undefined variable is printed as such, not an error: finding that out is what debug is for.

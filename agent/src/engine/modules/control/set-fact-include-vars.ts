@@ -1,4 +1,5 @@
 // set_fact and include_vars: variables made while a play runs.
+import { dirname, extname } from 'node:path'
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { isDict, type Value } from '../../../shared/value/value.ts'
@@ -21,7 +22,7 @@ export const setFact = defineModule({
     const { cacheable: _, ...given } = params as Record<string, unknown>
     const values = new Map<string, Value>()
     for (const [name, value] of Object.entries(given)) {
-      if (!/^[A-Za-z_]\w*$/.test(name)) {
+      if (!/^[A-Za-z_]\w*$/.test(name) || /^([Tt]rue|[Ff]alse|[Nn]one|not)$/.test(name)) {
         return { failure: `${JSON.stringify(name)} is not a valid variable name` }
       }
       values.set(name, fromPlain(value))
@@ -55,11 +56,14 @@ export const includeVars = defineModule({
   examples: `- include_vars: "{{ ansible_distribution }}.yml"`,
   probe: (params, { controller }) => {
     const files: string[] = []
+    if (params.dir !== undefined && params.file !== undefined) {
+      return { failure: 'file and dir exclude each other' }
+    }
     if (params.dir !== undefined) {
       const folder = controller.findFile(params.dir, 'vars')
       const wanted = controller.listFiles(folder).filter((name) => isWanted(name, params))
-      for (const name of wanted) {
-        if (params.extensions.some((ending) => name.endsWith(`.${ending}`))) {
+      for (const name of wanted.toSorted(byFolder)) {
+        if (params.extensions.includes(extname(name).slice(1))) {
           files.push(`${folder}/${name}`)
         } else if (!params.ignore_unknown_extensions) {
           return { failure: `${folder}/${name} does not have a valid extension` }
@@ -68,7 +72,7 @@ export const includeVars = defineModule({
     } else if (params.file === undefined) {
       return { failure: 'include_vars needs a file or a dir' }
     } else {
-      files.push(controller.findFile(params.file, 'vars'))
+      files.push(controller.findFile(params.file.replace(/\n+$/, ''), 'vars'))
     }
     const read = new Map<string, Value>()
     for (const file of files) {
@@ -104,6 +108,12 @@ function merge(old: Value | undefined, value: Value): Value {
   return all
 }
 
+/** A folder's own files come before those of the folders in it. */
+function byFolder(one: string, other: string): number {
+  const [a = '', b = ''] = [one, other].map((name) => dirname(`/${name}`))
+  return a === b ? 0 : a < b ? -1 : 1
+}
+
 interface Choice {
   readonly files_matching?: string | undefined
   readonly ignore_files: readonly string[]
@@ -114,7 +124,7 @@ function isWanted(name: string, filter: Choice): boolean {
   const parts = name.split('/')
   const base = parts.at(-1) ?? name
   if (filter.depth > 0 && parts.length > filter.depth) return false
-  if (filter.ignore_files.some((file) => isMatch(file, base))) return false
+  if (filter.ignore_files.some((file) => isMatch(`${file}$`, base))) return false
   return filter.files_matching === undefined || isMatch(filter.files_matching, base)
 }
 

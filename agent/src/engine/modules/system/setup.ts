@@ -4,7 +4,7 @@ import { globPattern } from '../../../shared/value/glob.ts'
 import type { Value } from '../../../shared/value/value.ts'
 import { gatherFacts, wrongSubset } from '../../facts/gather.ts'
 import { defineModule } from '../common/module.ts'
-import { int, path, words } from '../common/params.ts'
+import { bool, int, path, words } from '../common/params.ts'
 
 export const setup = defineModule({
   name: 'setup',
@@ -15,6 +15,7 @@ export const setup = defineModule({
       .default(['all'])
       .describe('subsets: all, min, hardware, network, virtual; !name leaves one out'),
     gather_timeout: int().default(10).describe('ignored; gathering has a fixed timeout'),
+    parallel: bool().optional().describe('ignored; for the name gather_facts'),
     fact_path: path().default('/etc/ansible/facts.d').describe('folder of local facts'),
   }),
   effect: 'reads',

@@ -45,6 +45,15 @@ export function withFlags(dict: Dict, status: Status): Dict {
   return flagged
 }
 
+/** Adds the diffs of diff mode to a registered result, unless the module has a `diff` of its own. */
+export function withDiff(dict: Dict, diffs: readonly Diff[]): Dict {
+  if (diffs.length === 0 || dict.has('diff')) return dict
+  const entries = diffs.map(({ before, after, beforeHeader, afterHeader }) =>
+    dictOf({ before, after, before_header: beforeHeader, after_header: afterHeader }),
+  )
+  return new Map(dict).set('diff', entries)
+}
+
 /** One result of a loop's runs, as Ansible has it: `results`, and flags over all. */
 export function combineItems(items: readonly TaskResult[]): TaskResult {
   const has = (status: Status): boolean =>

@@ -11,6 +11,7 @@ import type { Host } from '../../host/host.ts'
 import { NearHost } from '../../host/local-host.ts'
 import { RealHost } from '../../host/remote-host.ts'
 import { Session, type SessionLease } from '../../host/session.ts'
+import { scratchHost } from '../forced-check.ts'
 
 /** How a task reaches its host. */
 export interface Reach {
@@ -152,13 +153,18 @@ export class Links {
   }
 
   /** The host as this run predicts it; users share what is predicted. `seen` stands beneath. */
-  async overlay(reach: Reach, seen = (host: Host): Host => host): Promise<CheckModeHost> {
+  async overlay(
+    reach: Reach,
+    seen = (host: Host): Host => host,
+    isScratch = false,
+  ): Promise<CheckModeHost> {
     let state = this.#overlays.get(reach.host)
     if (state === undefined) {
       state = new OverlayState()
       this.#overlays.set(reach.host, state)
     }
-    return new CheckModeHost(seen(await this.real(reach)), state)
+    const base = seen(await this.real(reach))
+    return isScratch ? scratchHost(base, state) : new CheckModeHost(base, state)
   }
 
   /** Drops the connections of a host; the next task reconnects. */

@@ -1,0 +1,1 @@
+from: a/one.yml
