@@ -49,6 +49,7 @@ writeFileSync(
   ].join('\n'),
 )
 writeFileSync(join(folder, 'more/a.conf'), 'Host included\n  HostName 10.0.0.9\n')
+writeFileSync(join(folder, 'more/.a.conf'), 'Host included\n  HostName 10.0.0.8\n')
 test.after(() => rmSync(folder, { recursive: true }))
 
 function resolve(name: string, request: Partial<SshRequest> = {}) {
@@ -149,7 +150,7 @@ test('keywords of ssh_config are the same in capitals and without, and the first
   assert.deepEqual([port, keyFiles], [2222, ['/keys/small']])
 })
 
-test('an included file is read', () => {
+test('an included file is read, but no hidden one', () => {
   assert.equal(resolve('included').address, '10.0.0.9')
 })
 

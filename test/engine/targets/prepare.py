@@ -86,6 +86,17 @@ def rewrite(tasks, file, is_rescued=False):
         tasks.value = [new for old in tasks.value for new in rewrite_task(old, file, is_rescued)]
 
 
+def unshared(node):
+    """A copy that needs no anchors, so that a task can be replaced without breaking another."""
+    if isinstance(node, ScalarNode):
+        return ScalarNode(node.tag, node.value, style=node.style)
+    if isinstance(node, SequenceNode):
+        items = [unshared(item) for item in node.value]
+    else:
+        items = [(unshared(name), unshared(value)) for name, value in node.value]
+    return type(node)(node.tag, items, flow_style=node.flow_style)
+
+
 def main(folder, *targets):
     for path in (path for target in targets for path in Path(folder, target).rglob("*.yml")):
         relative = path.relative_to(folder)
@@ -97,7 +108,7 @@ def main(folder, *targets):
             continue  # Invalid on purpose.
         if is_task_list(root):
             rewrite(root, relative)
-            path.write_text(yaml.serialize(root, width=1_000_000, allow_unicode=True))
+            path.write_text(yaml.serialize(unshared(root), width=1_000_000, allow_unicode=True))
 
 
 main(*sys.argv[1:])

@@ -6,7 +6,7 @@ import SSHConfig from 'ssh-config'
 import { ClusterError } from '../../shared/errors.ts'
 import { environment, homeFolder, userName } from '../../shared/sys/env.ts'
 import { listFolder, readTextIfThere } from '../../shared/sys/files.ts'
-import { globPattern } from '../../shared/value/glob.ts'
+import { hasWildcard, nameMatcher } from '../../shared/value/glob.ts'
 import { parseSshArguments } from './ssh-arguments.ts'
 import { CONNECT_LIMIT_MS } from './transport.ts'
 
@@ -312,10 +312,9 @@ function readConfigText(path: string, depth: number): string {
 }
 
 function includedFiles(path: string): string[] {
-  if (!/[*?[]/.test(basename(path))) return [path]
-  const pattern = globPattern(basename(path))
+  if (!hasWildcard(basename(path))) return [path]
   return listFolder(dirname(path))
-    .filter((name) => pattern.test(name))
+    .filter(nameMatcher(basename(path)))
     .map((name) => join(dirname(path), name))
 }
 

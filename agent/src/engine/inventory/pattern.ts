@@ -4,7 +4,8 @@
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { textLines } from '../../shared/text/encoding.ts'
-import { globPattern } from '../../shared/value/glob.ts'
+import { globPattern, hasWildcard } from '../../shared/value/glob.ts'
+import { compileRegex, matchAll } from '../template/runtime/regex.ts'
 import type { Inventory } from './inventory.ts'
 import { hostsOf, nearestName } from './precedence.ts'
 
@@ -109,7 +110,7 @@ function refuseSubscript(inventory: Inventory, term: Term): void {
 function matchName(inventory: Inventory, name: string, term: Term): string[] {
   if (name === 'all' || name === '*') return hostsOf(inventory, 'all')
   const isRegex = name.startsWith('~')
-  const isGlob = !isRegex && /[?*[]/.test(name)
+  const isGlob = !isRegex && hasWildcard(name)
   const matches = isRegex || isGlob ? matcher(name, term) : (other: string) => other === name
   const groups = [...inventory.groups.keys()].filter(matches)
   const hosts = groups.flatMap((group) => hostsOf(inventory, group))
@@ -143,8 +144,8 @@ function knownNames(inventory: Inventory): string {
 function matcher(name: string, term: Term): (other: string) => boolean {
   try {
     const isRegex = name.startsWith('~')
-    const regex = isRegex ? new RegExp(`^(?:${name.slice(1)})`, 's') : globPattern(name)
-    return (other) => regex.test(other)
+    const regex = isRegex ? compileRegex(name.slice(1), { anchor: 'start' }) : globPattern(name)
+    return (other) => matchAll(regex, other, 1).length > 0
   } catch (cause) {
     throw new ClusterError('PATTERN', `"${name}" is not a valid regular expression`, {
       where: term.at,

@@ -62,6 +62,10 @@
   params: { name: jq=1.7* }
   state: { packages: { jq: 1.7.1-3 }, candidates: { jq: 1.7.1-3 } }
   expect: { status: ok }
+- name: leaves a version that fits a pattern with a set
+  params: { name: "jq=1.[67].?-*" }
+  state: { packages: { jq: 1.7.1-3 }, candidates: { jq: 1.7.1-3 } }
+  expect: { status: ok }
 - name: fetches the lists when they are old
   params: { update_cache: true, cache_valid_time: 3600 }
   state: { asks: [{ match: update-success-stamp, stdout: "7200\n" }] }

@@ -2,6 +2,7 @@
 // unknown, unless creates or removes decides that nothing would be run.
 
 import * as z from 'zod'
+import { hasWildcard } from '../../../shared/value/glob.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'
@@ -205,16 +206,20 @@ async function decide(
   return undefined
 }
 
+/** The shell's `.*` also matches `.` and `..`, which Python's does not. */
+const EXISTING =
+  'case /$f in */.|*/..) ;; *) if [ -e "$f" ] || [ -L "$f" ]; then set -- 1; fi;; esac'
+
 async function exists(
   { host }: ModuleContext,
   pattern: string,
   folder: string | undefined,
 ): Promise<boolean | Unknown> {
   const path = pattern.startsWith('/') || folder === undefined ? pattern : `${folder}/${pattern}`
-  if (/[*?[]/.test(path) && host.isOverlay) return isAnyThere(host, path)
-  if (/[*?[]/.test(path)) {
+  if (hasWildcard(path) && host.isOverlay) return isAnyThere(host, path)
+  if (hasWildcard(path)) {
     const quoted = path.replaceAll(/[^A-Za-z0-9_/.*?[\]!-]/g, '\\$&')
-    const found = await host.ask(`set -- ${quoted}; [ -e "$1" ] || [ -L "$1" ]`)
+    const found = await host.ask(`set --; for f in ${quoted}; do ${EXISTING}; done; [ $# -gt 0 ]`)
     return found.rc === 0
   }
   const state = await host.stat(path)

@@ -3,7 +3,7 @@ import { dirname, extname } from 'node:path'
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { isDict, type Value } from '../../../shared/value/value.ts'
-import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
+import { isMatch } from '../../template/runtime/regex.ts'
 import { type Controller, defineModule } from '../common/module.ts'
 import { bool, choice, int, path, text, words } from '../common/params.ts'
 
@@ -126,8 +126,4 @@ function isWanted(name: string, filter: Choice): boolean {
   if (filter.depth > 0 && parts.length > filter.depth) return false
   if (filter.ignore_files.some((file) => isMatch(`${file}$`, base))) return false
   return filter.files_matching === undefined || isMatch(filter.files_matching, base)
-}
-
-function isMatch(pattern: string, name: string): boolean {
-  return matchAll(compileRegex(pattern), name, 1).length > 0
 }

@@ -2,6 +2,7 @@
 // package as unknown.
 
 import * as z from 'zod'
+import { globPattern } from '../../../shared/value/glob.ts'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change, Effect } from '../../host/change.ts'
 import type { Host, PackageState } from '../../host/host.ts'
@@ -186,9 +187,7 @@ function bare(name: string): string {
 }
 
 function versionMatches(desired: string, version: string): boolean {
-  if (!desired.includes('*')) return desired === version
-  const source = desired.replaceAll(/[.+^${}()|[\]\\?]/g, '\\$&').replaceAll('*', '.*')
-  return new RegExp(`^${source}$`).test(version)
+  return globPattern(desired).test(version)
 }
 
 async function candidatesOf(names: readonly string[], host: Host): Promise<Map<string, string>> {

@@ -8,3 +8,6 @@
     - file: {src: deep/er, dest: "{{ work }}/short", state: link}
     - name: chdir resolves links
       shell: {cmd: 'basename "$PWD"', chdir: "{{ work }}/short"}
+    - name: a pattern for hidden files does not match the folder itself
+      command: {cmd: "true", creates: "{{ work }}/deep/.*"}
+    - debug: {msg: "{{ query('inventory_hostnames', '~(?i)H(?P<n>1)') }}"}
