@@ -21,6 +21,8 @@ export interface Difference {
 }
 
 export interface Comparison {
+  /** How many tasks were compared. */
+  readonly tasks: number
   /** Asserts that hold with Ansible in this container, and how many of them hold with us. */
   readonly asserts: number
   readonly passed: number
@@ -109,6 +111,7 @@ export function compare(target: string, theirFile: string, ourFile: string): Com
   const failed = new Set(differences.map(({ place }) => assertOf(place)))
   const known = Object.values(knownOf(target)).flat()
   return {
+    tasks: theirs.length,
     asserts: asserts.size,
     passed: [...asserts].filter((place) => !failed.has(place)).length,
     unexplained: differences.filter(({ place }) => !known.some((each) => covers(each, place))),

@@ -14,7 +14,7 @@ export function localFacts(folder: string = LOCAL_FOLDER): Fact {
     subset: 'min',
     folder,
     script: [
-      `for f in ${quoteWord(folder)}/*.fact; do [ -f "$f" ] || continue; n=\${f##*/}`,
+      `for f in ${quoteWord(folder)}/*.fact; do [ -f "$f" ] || [ -L "$f" ] || continue; n=\${f##*/}`,
       '  if [ -x "$f" ]; then c=$(timeout 10 "$f" </dev/null); r=$?; else c=$(cat "$f"); r=$?; fi',
       '  echo "== $r ${n%.fact}"; printf "%s\\n" "$c" | sed "s/^/|/"; done',
     ].join('\n'),

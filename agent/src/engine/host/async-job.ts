@@ -24,9 +24,9 @@ export function startJob(id: string, steps: readonly string[], limitSeconds: num
     `( sleep ${limitSeconds}; : > "$cos_d/late"; kill -TERM 0 ) & cos_w=$!`,
     'cd /',
     ...steps.flatMap((step, index) => [
-      `( ${step}`,
+      `cos_t=$(date +%s.%N); ( ${step}`,
       `) > "$cos_d/${index}.out" 2> "$cos_d/${index}.err" < /dev/null; cos_rc=$?`,
-      `echo $cos_rc > "$cos_d/${index}.rc"`,
+      `echo $cos_rc $cos_t $(date +%s.%N) > "$cos_d/${index}.rc"`,
       `[ $cos_rc -eq 0 ] || { : > "$cos_d/done"; kill $cos_w; exit; }`,
     ]),
     ': > "$cos_d/done"; kill $cos_w',
@@ -69,10 +69,14 @@ export function parseJob(answer: ExecResult): JobState {
   const status = (['missing', 'late', 'done'] as const).find((each) => each === word) ?? 'running'
   const ran: { index: number; result: ExecResult }[] = []
   for (let at = 0; at + 2 < lines.length; at += 3) {
-    const [index = '', rc = ''] = (lines[at] ?? '').split(' ')
+    const [index = '', rc = '', ...seconds] = (lines[at] ?? '').split(' ')
+    const [startMs, endMs] = seconds.map((each) => Math.round(Number.parseFloat(each) * 1000))
+    // A job of an earlier release has no times, and a date needs at most 13 digits.
+    const times =
+      startMs && endMs && startMs <= endMs && endMs < 1e13 ? { times: { startMs, endMs } } : {}
     const stdout = Buffer.from(lines[at + 1] ?? '', 'base64')
     const stderr = Buffer.from(lines[at + 2] ?? '', 'base64')
-    ran.push({ index: Number(index), result: { rc: Number(rc), stdout, stderr } })
+    ran.push({ index: Number(index), result: { rc: Number(rc), stdout, stderr, ...times } })
   }
   ran.sort((a, b) => a.index - b.index)
   return { status, ran: ran.map(({ result }) => result) }

@@ -65,9 +65,10 @@ function checkOptions(
     const name = keyText(key)
     const found = [name, ...aliasesOf(option)].find((each) => given.has(each))
     const value = found === undefined ? undefined : given.get(found)
-    if (value !== undefined && value !== null) {
+    const isRequired = truth(get(option, 'required') ?? false)
+    if (value !== undefined && (value !== null || isRequired)) {
       errors.push(...checkOption(option, value, `${within}${name}`))
-    } else if (truth(get(option, 'required') ?? false)) {
+    } else if (isRequired) {
       errors.push(`${within}${name} is missing and required`)
     }
   }
