@@ -29,7 +29,7 @@
   expect: { status: ok }
 - name: removes a group
   params: { name: slurm, state: absent }
-  state: { groups: { slurm: {} } }
+  state: { groups: { slurm: {} }, asks: [{ match: getent passwd }] }
   expect:
     {
       status: changed,
@@ -47,3 +47,22 @@
 - name: refuses a number that is none
   params: { name: slurm, gid: many }
   expect: { status: refused, message: gid of group cannot be "many" }
+- name: predicts that the primary group of an account is not removed
+  params: { name: slurm, state: absent }
+  state: { groups: { slurm: {} }, users: { ada: {} }, asks: [{ match: getent passwd, stdout: "ada\n" }] }
+  expect: { status: failed, message: slurm is the primary group of ada }
+- name: removes the primary group of an account that the same run removes
+  params: { name: slurm, state: absent }
+  state: { groups: { slurm: {} }, users: { ada: {} }, asks: [{ match: getent passwd, stdout: "ada\n" }] }
+  given: [{ user: { name: ada, state: absent } }]
+  expect: { status: changed }
+- name: predicts that a gid in use is refused
+  params: { name: slurm, gid: 700 }
+  given: [{ group: { name: munge, gid: 700 } }]
+  expect: { status: failed, message: the group munge has the gid 700 already }
+- name: refuses non_unique without a gid
+  params: { name: slurm, non_unique: true }
+  expect: { status: failed, message: non_unique needs a gid }
+- name: refuses gid_min with local
+  params: { name: slurm, gid_min: 700, local: true }
+  expect: { status: failed, message: /can not be used with 'local'/ }

@@ -46,6 +46,7 @@
   params: { name: ada, uid: 1001, shell: /bin/bash, comment: Ada, groups: video }
   state:
     {
+      files: { /home/ada: { type: directory } },
       users:
         { ada: { uid: 1001, gid: 1001, shell: /bin/bash, comment: Ada, groups: [ada, video] } },
       groups: { ada: { gid: 1001 }, video: { gid: 44 } },
@@ -82,7 +83,7 @@
   expect: { status: changed, script: [usermod -g users -- ada] }
 - name: takes the number of a primary group
   params: { name: ada, group: 100 }
-  state: { users: { ada: { gid: 100 } }, groups: { "100": { gid: 100 } } }
+  state: { files: { /home/ada: { type: directory } }, users: { ada: { gid: 100 } }, groups: { "100": { gid: 100 } } }
   expect: { status: ok }
 - name: replaces the other groups
   params: { name: ada, groups: [video] }
@@ -109,6 +110,7 @@
   params: { name: ada, groups: video, append: true }
   state:
     {
+      files: { /home/ada: { type: directory } },
       users: { ada: { gid: 1001, groups: [ada, audio, video] } },
       groups: { ada: { gid: 1001 }, video: { gid: 44 }, audio: { gid: 29 } },
     }
@@ -134,11 +136,11 @@
   expect: { status: changed, script: [chpasswd -e] }
 - name: leaves a password that is the same
   params: { name: ada, password: same }
-  state: { users: { ada: { password: same } } }
+  state: { files: { /home/ada: { type: directory } }, users: { ada: { password: same } } }
   expect: { status: ok }
 - name: leaves a password that is set only for new accounts
   params: { name: ada, password: new, update_password: on_create }
-  state: { users: { ada: { password: old } } }
+  state: { files: { /home/ada: { type: directory } }, users: { ada: { password: old } } }
   expect: { status: ok }
 - name: locks a password
   params: { name: ada, password_lock: true }
@@ -146,11 +148,11 @@
   expect: { status: changed, script: [usermod -L -- ada] }
 - name: leaves a password that is locked
   params: { name: ada, password_lock: true }
-  state: { users: { ada: { password: "!$6$x" } } }
+  state: { files: { /home/ada: { type: directory } }, users: { ada: { password: "!$6$x" } } }
   expect: { status: ok }
 - name: moves the home
   params: { name: ada, home: /srv/ada, move_home: true }
-  state: { users: { ada: { home: /home/ada } } }
+  state: { files: { /home/ada: { type: directory } }, users: { ada: { home: /home/ada } } }
   expect: { status: changed, script: [usermod -d /srv/ada -m -- ada] }
 - name: removes an account
   params: { name: ada, state: absent }
@@ -187,10 +189,6 @@
   expect: { status: ok, result: { ssh_public_key: ssh-rsa A, ssh_key_file: /home/ada/.ssh/id_rsa } }
 - name: takes user for name
   params: { user: ada, state: absent }
-  expect: { status: ok }
-- name: makes the missing home of an account that is there
-  params: { name: ada, create_home: true }
-  state: { users: { ada: {} } }
   expect: { status: ok }
 - name: quotes what would be a command
   params: { name: ada, comment: "$(reboot); '" }

@@ -3,9 +3,11 @@ import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
-import type { GroupState } from '../../host/host.ts'
+import type { GroupState, Host } from '../../host/host.ts'
 import { defineModule, known } from '../common/module.ts'
 import { bool, choice, int, text } from '../common/params.ts'
+import { splitLines } from '../common/split-lines.ts'
+import { holderOf } from './id-holder.ts'
 
 const schema = z.object({
   name: text().describe('name of the group'),
@@ -30,10 +32,14 @@ export const group = defineModule({
     system: true`,
   probe: async (params, { host }) => {
     const { name, gid } = params
+    const refused = refuse(params)
+    if (refused !== undefined) return { failure: refused }
     const state = known(await host.group(name))
     const base = { name, state: params.state }
     if (params.state === 'absent') {
       if (state === null) return { result: base }
+      const user = host.isOverlay && !params.force ? await primaryUser(state, host) : undefined
+      if (user !== undefined) return { failure: `${name} is the primary group of ${user}` }
       const effects = [{ kind: 'group', name, state: null } as const]
       const script = quoteWords(['groupdel', ...(params.force ? ['-f'] : []), '--', name])
       return { changes: [{ summary: `remove the group ${name}`, script, effects }], result: base }
@@ -42,6 +48,8 @@ export const group = defineModule({
     if (state !== null && (gid === undefined || known(state.gid) === gid)) {
       return { result: { ...result, gid: state.gid } }
     }
+    const other = params.non_unique ? undefined : await holderOf('group', gid, host)
+    if (other !== undefined) return { failure: `the group ${other} has the gid ${gid} already` }
     const change = state === null ? create(params, host.name) : renumber(params, state)
     return {
       changes: [change],
@@ -55,6 +63,25 @@ export const group = defineModule({
 })
 
 type Params = z.output<typeof schema>
+
+function refuse({ local, non_unique, gid, gid_min, gid_max }: Params): string | undefined {
+  if (non_unique && gid === undefined) return 'non_unique needs a gid'
+  if (local && (gid_min ?? gid_max) !== undefined) {
+    return "'gid_min' and 'gid_max' can not be used with 'local'"
+  }
+  return undefined
+}
+
+/** An account for whose sake groupdel will refuse. */
+async function primaryUser({ gid }: GroupState, host: Host): Promise<string | undefined> {
+  if (gid instanceof Unknown) return undefined
+  const { stdout } = await host.ask(`getent passwd | awk -F: '$4 == ${gid} { print $1 }'`)
+  // The run may have planned to remove them, or to give them another group.
+  const users = await Promise.all(
+    splitLines(stdout.toString('utf8')).map((name) => host.user(name)),
+  )
+  return users.map(known).find((user) => user?.gid === gid)?.name
+}
 
 function create(params: Params, host: string): Change {
   const words = ['groupadd']

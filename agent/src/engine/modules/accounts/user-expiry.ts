@@ -14,6 +14,8 @@ interface AgingParams {
 }
 
 const DAY_SECONDS = 86_400
+/** The end of the year 9999. */
+export const MAX_EXPIRES_SECONDS = 253_402_300_799
 
 /** What has to be set once the account is there. */
 export function planAging(
@@ -23,16 +25,19 @@ export function planAging(
 ): Change[] {
   const now: Aging = before?.aging ?? {}
   const words: string[] = []
+  // A new account's fields are the host's defaults, and an old one may have no shadow entry yet.
+  const isRead = before?.password !== undefined
   const set = (flag: string, desired: number | undefined, field: number | undefined): void => {
-    if (desired !== undefined && desired !== field) words.push(flag, String(desired))
+    if (desired === undefined || (isRead && desired === (field ?? -1))) return
+    words.push(flag, String(desired))
   }
-  if (params.expires !== undefined && expiryDay(params.expires) !== now.expires) {
+  if (params.expires !== undefined && (!isRead || expiryDay(params.expires) !== now.expires)) {
     words.push('-E', params.expires < 0 ? '-1' : dayText(params.expires))
   }
   set('-m', params.password_expire_min, now.min)
   set('-M', params.password_expire_max, now.max)
   set('-W', params.password_expire_warn, now.warn)
-  set('-I', params.password_expire_account_disable, now.inactive ?? -1)
+  set('-I', params.password_expire_account_disable, now.inactive)
   if (words.length === 0) return []
   const state = { ...account, aging: agingAfter(params, now) }
   return [
