@@ -20,11 +20,11 @@
   state: *keys
   expect:
     { status: changed, after: { files: { /root/.ssh/authorized_keys: { content: "# mine\nfrom=\"10.0.0.0/8, x\",no-pty ssh-ed25519 AAAA me\nno-pty ssh-rsa BBBB other one\n" } } } }
-- name: removes all other keys
+- name: removes all other lines
   params: { user: root, key: "ssh-ed25519 CCCC\n# why\nssh-ed25519 AAAA me\n", exclusive: true }
   state: *keys
   expect:
-    { status: changed, after: { files: { /root/.ssh/authorized_keys: { content: "# mine\nssh-ed25519 AAAA me\nssh-ed25519 CCCC\n" } } } }
+    { status: changed, after: { files: { /root/.ssh/authorized_keys: { content: "ssh-ed25519 AAAA me\nssh-ed25519 CCCC\n" } } } }
 - name: removes a key
   params: { user: root, key: ssh-rsa BBBB, state: absent }
   state: *keys
@@ -43,6 +43,17 @@
 - name: needs the user
   params: { user: nobody-here, key: ssh-rsa AAAA }
   expect: { status: failed, message: Failed to lookup user nobody-here }
-- name: writes another file without its folder
+- name: makes a missing folder that it does not manage
   params: { user: root, key: ssh-rsa AAAA, path: /etc/keys/root, manage_dir: false }
-  expect: { status: failed, message: the folder /etc/keys does not exist }
+  expect: { status: changed, after: { files: { /etc/keys: { mode: "0755", owner: root } } } }
+- name: writes a key that is given twice once
+  params: { user: root, key: "ssh-rsa AAAA one\nssh-rsa AAAA two" }
+  expect: { status: changed, result: { state: present }, after: { files: { /root/.ssh/authorized_keys: { content: "ssh-rsa AAAA two\n" } } } }
+- name: takes options in any order
+  params: { user: root, key: ssh-rsa AAAA, key_options: 'no-pty,from="a,b"' }
+  state: { files: { /root/.ssh/authorized_keys: { content: "from=\"a,b\",no-pty ssh-rsa AAAA\n" } } }
+  expect: { status: ok }
+- name: leaves a key that is commented out
+  params: { user: root, key: ssh-rsa AAAA, state: absent }
+  state: { files: { /root/.ssh/authorized_keys: { content: "# ssh-rsa AAAA\n" } } }
+  expect: { status: ok }

@@ -1,11 +1,11 @@
-// authorized_key: public keys that may log in as a user. Lines that are no keys stay as they are.
+// authorized_key: public keys that may log in as a user.
 import { posix } from 'node:path'
 import * as z from 'zod'
 import type { Change } from '../../host/change.ts'
 import { makeFolder, setAttributes } from '../../host/file-changes.ts'
-import type { UserState } from '../../host/host.ts'
+import type { FileState, UserState } from '../../host/host.ts'
 import { attributeFields, planAttributes } from '../common/file-attributes.ts'
-import { planContent, stage } from '../common/file-content.ts'
+import { planContent, planParents, stage } from '../common/file-content.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
 import { bool, choice, path, text } from '../common/params.ts'
 import { linesOf } from '../common/text-edit.ts'
@@ -14,11 +14,13 @@ const schema = z.object({
   user: text().describe('the account that the keys are for'),
   key: text().describe('a public key, or several, each in a line'),
   state: choice(['present', 'absent']).default('present').describe('desired state of the keys'),
-  exclusive: bool().default(false).describe('remove all other keys'),
+  exclusive: bool().default(false).describe('remove all other lines'),
   key_options: text().optional().describe('options before the key, such as from="10.0.0.0/8"'),
   comment: text().optional().describe('the comment after the key, instead of its own'),
   path: path().optional().describe('the file, instead of ~/.ssh/authorized_keys of the user'),
-  manage_dir: bool().default(true).describe('create the folder of the file, and set its mode'),
+  manage_dir: bool()
+    .default(true)
+    .describe('give the folder of the file to the user, with mode 0700'),
   follow: bool().default(false).describe('write the target of a link, not the link'),
   validate_certs: bool().default(true).describe('ignored; a URL as key is not supported'),
 })
@@ -46,15 +48,23 @@ export const authorizedKey = defineModule({
     if (user === null) return { failure: `Failed to lookup user ${params.user}` }
     const file = params.path ?? posix.join(user.home, '.ssh/authorized_keys')
     const content = known(await context.host.read(file))?.toString('utf8') ?? ''
-    const after = edit(params, content, wanted as PublicKey[])
+    const after = edit(params, content, lastOfEach(wanted as PublicKey[]))
     const result = { ...params, keyfile: file }
     if (after === content) {
       const there = known(await context.host.stat(file))
-      return { result: { ...result, ...(there === null ? {} : attributeFields(there)) } }
+      return { result: { ...result, ...(there === null ? {} : fileFields(params, there)) } }
     }
     return write(params, context, { file, after, user, result })
   },
 })
+
+/** `state` is the file's only if the task names the file, as in Ansible. */
+function fileFields(params: Params, state: FileState): Record<string, unknown> {
+  return {
+    ...attributeFields(state),
+    ...(params.path === undefined ? { state: params.state } : {}),
+  }
+}
 
 interface PublicKey {
   readonly options: string
@@ -67,6 +77,7 @@ const TYPES = /^(ssh-(ed25519|rsa|dss)|ecdsa-sha2-nistp\d+|(sk-)?(ssh|ecdsa)-[\w
 
 /** Options may contain quoted spaces, so search for the first word that is a key type. */
 function parseKey(line: string): PublicKey | undefined {
+  if (line.trimStart().startsWith('#')) return undefined
   const words = line.trim().match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? []
   const at = words.findIndex((word) => TYPES.test(word))
   const type = words[at]
@@ -89,12 +100,20 @@ function keysIn(params: Params): (PublicKey | string)[] {
     })
 }
 
+/** sshd reads only the first line of a key, so a key that is given twice is written once. */
+function lastOfEach(keys: readonly PublicKey[]): PublicKey[] {
+  return [...new Map(keys.map((key) => [key.blob, key])).values()]
+}
+
 function lineOf({ options, type, blob, comment }: PublicKey): string {
   return `${[options, type, blob, comment].filter((word) => word !== '').join(' ')}\n`
 }
 
-function isSame(a: PublicKey, b: PublicKey): boolean {
-  return lineOf(a) === lineOf(b)
+/** The order of the options does not count, nor do the blanks of the comment. */
+function normalLine(key: PublicKey): string {
+  const options = key.options.match(/(?:"(?:\\.|[^"\\])*"|[^,"])+/g)?.toSorted() ?? []
+  const comment = key.comment.trim().replaceAll(/\s+/g, ' ')
+  return lineOf({ ...key, options: options.join(','), comment })
 }
 
 function edit(params: Params, before: string, wanted: readonly PublicKey[]): string {
@@ -110,12 +129,10 @@ function edit(params: Params, before: string, wanted: readonly PublicKey[]): str
     const key = parseKey(line)
     const at = left.findIndex((desired) => key !== undefined && has(key, [desired]))
     const desired = left[at]
-    if (key === undefined) kept.push(line)
-    else if (desired !== undefined) {
-      kept.push(isSame(key, desired) ? line : lineOf(desired))
+    if (key !== undefined && desired !== undefined) {
+      kept.push(normalLine(key) === normalLine(desired) ? line : lineOf(desired))
       left.splice(at, 1)
-    } else if (has(key, wanted)) continue
-    else if (!params.exclusive) kept.push(line)
+    } else if (!params.exclusive && !has(key, wanted)) kept.push(line)
   }
   const last = kept.at(-1)
   if (left.length > 0 && last !== undefined && !last.endsWith('\n')) kept.push('\n')
@@ -150,7 +167,11 @@ async function write(
       const plan = await planAttributes(host, folder, state, desired, true)
       if (plan.desired !== undefined) above.push(setAttributes(plan.desired))
     }
-  } else if (state === null) return { failure: `the folder ${folder} does not exist` }
+  } else if (state === null) {
+    const parents = await planParents(context, folder, {})
+    if (parents.failure !== undefined) return { failure: parents.failure }
+    above.push(...parents.changes)
+  }
   const desired = {
     ...owner,
     mode: '0600',
@@ -164,7 +185,7 @@ async function write(
   }
   const plan = await planContent(await stage(context, above), desired)
   if (plan.failure !== undefined) return { failure: plan.failure }
-  const fields = attributeFields(plan.after)
+  const fields = fileFields(params, plan.after)
   return {
     changes: [...above, ...plan.changes],
     diffs: plan.diffs,

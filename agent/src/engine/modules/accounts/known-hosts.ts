@@ -3,13 +3,15 @@ import { createHmac } from 'node:crypto'
 import * as z from 'zod'
 import { randomToken } from '../../../shared/sys/random.ts'
 import { namesMatch } from '../../connection/known-hosts.ts'
+import type { FileState } from '../../host/host.ts'
+import type { AttributeParams } from '../common/file-attributes.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
 import { bool, choice, path, text } from '../common/params.ts'
-import { linesOf, planEdit } from '../common/text-edit.ts'
+import { inEncoding, linesOf, planEdit } from '../common/text-edit.ts'
 
 const schema = z.object({
   name: text().describe('the host; [NAME]:PORT if the port is not 22'),
-  key: text().optional().describe('the line of the file: names, type and key'),
+  key: text().optional().describe('one or more lines of the file: names, type and key'),
   path: path().default('~/.ssh/known_hosts').describe('the file on the host'),
   hash_host: bool().default(false).describe('hash the host name'),
   state: choice(['present', 'absent']).default('present').describe('desired state of the key'),
@@ -31,82 +33,125 @@ export const knownHosts = defineModule({
   probe: async (params, context): Promise<Outcome> => {
     const { host } = context
     const file = params.path.replace(/^~(?=\/)/, (await host.identity()).home)
-    const key = params.key === undefined ? undefined : parseLine(params.key.trim())
-    const refused = refuse(params, key)
-    if (refused !== undefined) return { failure: refused }
-    const state = known(await host.stat(file, { follow: true }))
-    const content = known(await host.read(file)) ?? Buffer.alloc(0)
-    const before = content.toString('utf8')
+    const keys = keysIn(params)
+    if (typeof keys === 'string') return { failure: keys }
+    const [own, state, content] = await Promise.all([
+      host.stat(file).then(known),
+      host.stat(file, { follow: true }).then(known),
+      host.read(file).then(known),
+    ])
+    const before = content?.toString('latin1') ?? ''
+    const lines = linesOf(before).map((line) => ({ line, entry: parseLine(line) }))
     const after =
-      params.state === 'absent' ? without(params, key, before) : put(params, key, before)
-    const result = { ...params, path: file, key: params.key ?? null }
+      params.state === 'absent' ? without(params, keys, lines) : put(params, keys, lines)
+    const bytes = Buffer.from(after, 'latin1')
+    const diff = { before_header: state === null ? '/dev/null' : file, after_header: file }
+    const texts = { before: content?.toString('utf8') ?? '', after: bytes.toString('utf8') }
+    const result = {
+      ...params,
+      path: file,
+      key: params.key ?? null,
+      ...(context.isDiff ? { diff: { ...diff, ...texts } } : {}),
+    }
     if (state === null && after === before) return { result }
-    const desired = { path: file, state, content: Buffer.from(after, 'utf8'), hasBackup: false }
-    const { outcome, fields } = await planEdit(context, { ...desired, message: '' })
+    // A link is replaced, by a file with the owner and mode of its target.
+    const kept = own?.type === 'link' && state !== null ? attributesOf(state) : {}
+    const desired = { ...kept, path: file, state, content: bytes, isFollowed: false }
+    const { outcome, fields } = await planEdit(context, {
+      ...desired,
+      hasBackup: false,
+      message: '',
+    })
     return { ...outcome, result: { ...result, ...fields } }
   },
 })
 
-interface Line {
+function attributesOf({ mode, owner, group }: FileState): AttributeParams {
+  return { mode, owner: known(owner), group: known(group) }
+}
+
+interface Entry {
+  /** `@cert-authority`, `@revoked`, or empty for a host's own key. */
   readonly marker: string
   readonly names: string
   readonly type: string
   readonly blob: string
-  readonly rest: string
+  /** With the blank before it. */
+  readonly comment: string
 }
 
-function parseLine(line: string): Line | undefined {
-  const words = line.trim().split(/\s+/)
-  const marker = words[0]?.startsWith('@') === true ? (words.shift() ?? '') : ''
-  const [names, type, blob, ...rest] = words
-  if (names === undefined || type === undefined || blob === undefined) return undefined
-  if (names.startsWith('#')) return undefined
-  return { marker, names, type, blob, rest: rest.join(' ') }
+interface Line {
+  readonly line: string
+  readonly entry: Entry | undefined
 }
 
-function refuse(params: Params, key: Line | undefined): string | undefined {
-  if (params.key === undefined) {
-    return params.state === 'present' ? 'No key specified when adding a host' : undefined
+const ENTRY = /^[ \t]*(?:(@\S+)[ \t]+)?([^\s#@]\S*)[ \t]+(\S+)[ \t]+(\S+)([^\r\n]*)/
+
+function parseLine(line: string): Entry | undefined {
+  const [, marker = '', names, type = '', blob = '', comment = ''] = ENTRY.exec(line) ?? []
+  return names === undefined ? undefined : { marker, names, type, blob, comment }
+}
+
+const isHashed = ({ names }: Entry): boolean => names.startsWith('|1|')
+const isOf = ({ name }: Params, { names }: Entry): boolean => namesMatch(names, name.toLowerCase())
+
+/** The entries of `key` as they are to be written, or what is wrong with the arguments. */
+function keysIn(params: Params): Entry[] | string {
+  if (params.key === undefined || params.key === '') {
+    return params.state === 'present' ? 'No key specified when adding a host' : []
   }
-  if (key === undefined) return `key must be a line with names, type and key, not ${params.key}`
-  if (/[\r\n]/.test(params.key.trim())) return 'key must be one line'
-  return namesMatch(key.names, params.name.toLowerCase())
-    ? undefined
-    : `Host parameter "${params.name}" does not match hashed host field "${key.names}"`
+  if (params.name.includes(',')) return `name must be one host, not the list ${params.name}`
+  // ssh-keyscan prints comments, and a line for each type of key.
+  const lines = inEncoding(params.key, 'latin1')
+    .split('\n')
+    .filter((line) => !/^\s*(#|$)/.test(line))
+  const keys = lines.map(parseLine).filter((key) => key !== undefined)
+  if (keys.length === 0 || keys.length < lines.length) {
+    return `key must be a line with names, type and key, not ${params.key}`
+  }
+  if (!keys.some((key) => isOf(params, key))) {
+    return `Host parameter "${params.name}" does not match hashed host field "${keys[0]?.names}"`
+  }
+  const isToHash = (key: Entry) => params.hash_host && !isHashed(key) && isOf(params, key)
+  return keys.map((key) => (isToHash(key) ? { ...key, names: hashed(params.name) } : key))
 }
 
-function isOf(params: Params, line: Line | undefined): line is Line {
-  return line !== undefined && namesMatch(line.names, params.name.toLowerCase())
+/** Two hashes of one name differ by their salt. */
+function isSame(params: Params, a: Entry, b: Entry): boolean {
+  if (a.marker !== b.marker || a.type !== b.type || a.blob !== b.blob) return false
+  return a.names === b.names || [a, b].every((entry) => isHashed(entry) && isOf(params, entry))
 }
 
-function without(params: Params, key: Line | undefined, before: string): string {
-  const isGone = (line: Line | undefined): boolean =>
-    isOf(params, line) && (key === undefined || line.blob === key.blob)
-  return linesOf(before)
-    .filter((line) => !isGone(parseLine(line)))
-    .join('')
+/** A host has one key of each type. Authorities and revocations may be many. */
+function isOwnKey(params: Params, entry: Entry | undefined, type = entry?.type): boolean {
+  return entry?.marker === '' && entry.type === type && isOf(params, entry)
 }
 
-/** The key takes the place of another one of its type; a name in clear text is hashed if wanted. */
-function put(params: Params, key: Line | undefined, before: string): string {
-  if (key === undefined) return before
-  const lines = linesOf(before)
-  const at = lines.findIndex((text) => {
-    const line = parseLine(text)
-    return isOf(params, line) && line.type === key.type && line.marker === key.marker
-  })
-  const found = parseLine(lines[at] ?? '')
-  const isHashed = found?.names.startsWith('|1|') === true
-  if (found?.blob === key.blob && isHashed === params.hash_host) return before
-  const kept = lines.filter((_, index) => index !== at)
-  const last = kept.at(-1)
-  if (last !== undefined && !last.endsWith('\n')) kept[kept.length - 1] = `${last}\n`
-  return `${kept.join('')}${spelled(params, key)}\n`
+/** Whether the key takes the place of the entry. */
+function replaces(params: Params, key: Entry, entry: Entry | undefined): boolean {
+  if (isOwnKey(params, key)) return isOwnKey(params, entry, key.type)
+  return entry !== undefined && isSame(params, key, entry)
 }
 
-function spelled(params: Params, key: Line): string {
-  const names = params.hash_host && !key.names.startsWith('|1|') ? hashed(params.name) : key.names
-  return [key.marker, names, key.type, key.blob, key.rest].filter((word) => word !== '').join(' ')
+function without(params: Params, keys: readonly Entry[], lines: readonly Line[]): string {
+  const isGone = (entry: Entry | undefined): boolean =>
+    keys.length === 0 ? isOwnKey(params, entry) : keys.some((key) => replaces(params, key, entry))
+  return lines.flatMap(({ line, entry }) => (isGone(entry) ? [] : [line])).join('')
+}
+
+function put(params: Params, keys: readonly Entry[], lines: readonly Line[]): string {
+  const entries = lines.map(({ entry }) => entry).filter((entry) => entry !== undefined)
+  const isThere = (key: Entry): boolean => {
+    const first = entries.find((entry) => replaces(params, key, entry))
+    const isFirstWanted = first !== undefined && keys.some((other) => isSame(params, other, first))
+    return isFirstWanted && entries.some((entry) => isSame(params, key, entry))
+  }
+  if (keys.every(isThere)) return lines.map(({ line }) => line).join('')
+  const added = keys.map(
+    ({ marker, names, type, blob, comment }) =>
+      `${marker === '' ? '' : `${marker} `}${names} ${type} ${blob}${comment}\n`,
+  )
+  return without(params, keys, lines).replace(/(?<=[^\n])$/, '\n') + added.join('')
 }
 
 /** `|1|salt|digest`, as ssh-keygen -H writes a name. */
