@@ -197,3 +197,11 @@
   state: { files: { /etc/f: { content: "a\n" } } }
   given: [{ lineinfile: { path: /etc/f, line: b } }]
   expect: { status: ok }
+- name: searches bytes, so a letter with an accent is no word character
+  params: { path: /etc/f, regexp: '^caf\w$', line: x }
+  state: { files: { /etc/f: { content: "café\n" } } }
+  expect: { status: changed, after: { files: { /etc/f: { content: "café\nx\n" } } } }
+- name: warns of an empty regular expression
+  params: { path: /etc/f, regexp: '', line: x }
+  state: { files: { /etc/f: { content: "a\n" } } }
+  expect: { status: changed, result: { warnings: [/regular expression is an empty string/] } }

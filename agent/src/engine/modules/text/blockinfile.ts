@@ -1,14 +1,13 @@
 // blockinfile: several lines of a file between two lines that mark them as ours.
 import * as z from 'zod'
 import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
+import { splitFlags } from '../../template/runtime/regex-syntax.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
 import { bool, choice, path, text } from '../common/params.ts'
 import {
   backupField,
   backupFinish,
-  type Encoding,
   editParams,
-  encodingOf,
   inEncoding,
   linesOf,
   planEdit,
@@ -66,12 +65,11 @@ export const blockinfile = defineModule({
       return { result: { msg: `File ${params.path} not present` } }
     }
     const content = known(await context.host.read(params.path)) ?? Buffer.alloc(0)
-    const encoding = encodingOf(content)
-    const { text: after, isRemoval } = edit(params, content.toString(encoding), encoding)
+    const { text: after, isRemoval } = edit(params, content.toString('latin1'))
     const plan = await planEdit(context, {
       ...params,
       state,
-      content: Buffer.from(after, encoding),
+      content: Buffer.from(after, 'latin1'),
       hasBackup: params.backup,
       message: state === null ? 'File created' : isRemoval ? 'Block removed' : 'Block inserted',
     })
@@ -80,9 +78,11 @@ export const blockinfile = defineModule({
   },
 })
 
+/** Ansible searches bytes, so the file and the author's texts have a character for each byte. */
+const own = (words: string): string => inEncoding(words, 'latin1')
+
 /** The file's text with the block where it belongs; an old one gives its place to the new one. */
-function edit(params: Params, before: string, encoding: Encoding) {
-  const own = (words: string): string => inEncoding(words, encoding)
+function edit(params: Params, before: string) {
   const mark = (word: string): string => `${own(params.marker.replaceAll('{mark}', word))}\n`
   const [begin, end] = [mark(params.marker_begin), mark(params.marker_end)]
   const block = own(params.block)
@@ -93,7 +93,7 @@ function edit(params: Params, before: string, encoding: Encoding) {
   const first = lines.findLastIndex(isLine(begin))
   const last = lines.findLastIndex(isLine(end))
   let at: number
-  if (first < 0 || last < 0) at = placeOf(params, lines, before, own)
+  if (first < 0 || last < 0) at = placeOf(params, lines, before)
   else {
     at = Math.min(first, last)
     lines.splice(at, Math.max(first, last) - at + 1)
@@ -117,18 +117,13 @@ function isBlank(line: string | undefined): boolean {
 }
 
 /** The number of lines above a new block. */
-function placeOf(
-  params: Params,
-  lines: readonly string[],
-  before: string,
-  own: (words: string) => string,
-): number {
+function placeOf(params: Params, lines: readonly string[], before: string): number {
   const pattern = params.insertafter ?? params.insertbefore ?? 'EOF'
   if (pattern === 'BOF' && params.insertafter === undefined) return 0
   if (pattern === 'EOF' && params.insertbefore === undefined) return lines.length
   const isAfter = params.insertafter !== undefined
-  const regex = compileRegex(own(pattern))
-  if (regex.multiline) {
+  const regex = compileRegex(own(pattern), { ascii: true })
+  if (splitFlags(pattern)[0].includes('m')) {
     const match = matchAll(regex, before, 1)[0]
     if (match === undefined) return lines.length
     const above = before.slice(0, match.index + (isAfter ? match.text.length : 0))

@@ -10,7 +10,6 @@ import {
   backupField,
   backupFinish,
   editParams,
-  encodingOf,
   inEncoding,
   linesOf,
   planEdit,
@@ -66,9 +65,16 @@ export const lineinfile = defineModule({
       return { failure: `Destination ${params.path} does not exist !`, result: { rc: 257 } }
     }
     const content = known(await context.host.read(params.path)) ?? Buffer.alloc(0)
-    return planLine(params, context, state, content)
+    const outcome = await planLine(params, context, state, content)
+    return { ...outcome, result: { ...outcome.result, ...warningsOf(params) } }
   },
 })
+
+function warningsOf({ regexp, search_string }: Params): { warnings?: string[] } {
+  if (regexp !== '' && search_string !== '') return {}
+  const name = regexp === '' ? 'regular expression' : 'search string'
+  return { warnings: [`The ${name} is an empty string, which will match every line in the file`] }
+}
 
 function refuse(params: Params): string | undefined {
   if (params.regexp !== undefined && params.search_string !== undefined) {
@@ -100,14 +106,13 @@ async function planLine(
   state: FileState | null,
   content: Buffer,
 ): Promise<Outcome> {
-  const encoding = encodingOf(content)
-  const own = encoding === 'utf8' ? params : asBytes(params)
-  const before = content.toString(encoding)
+  const own = asBytes(params)
+  const before = content.toString('latin1')
   const edit = params.state === 'present' ? present(own, before) : absent(own, before)
   const plan = await planEdit(context, {
     path: params.path,
     state,
-    content: Buffer.from(edit.lines.join(''), encoding),
+    content: Buffer.from(edit.lines.join(''), 'latin1'),
     hasBackup: params.backup,
     validate: params.validate,
     message: edit.message,
@@ -125,7 +130,7 @@ async function planLine(
   }
 }
 
-/** The author's texts as bytes, for a file that is no UTF-8. */
+/** The author's texts as bytes. Ansible searches bytes, so `\w` and `.` match no whole `é`. */
 function asBytes(params: Params): Params {
   return {
     ...params,
@@ -152,7 +157,7 @@ function matcher(params: Params): Matcher | undefined {
 
 /** A line is searched with its newline, which `\s` and `\n` match. */
 function patternMatcher(pattern: string): Matcher {
-  const regex = compileRegex(pattern)
+  const regex = compileRegex(pattern, { ascii: true })
   return (line) => matchAll(regex, line, 1)[0]
 }
 

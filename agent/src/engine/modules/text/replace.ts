@@ -60,7 +60,8 @@ export const replace = defineModule({
       const place = 'Pattern for before/after params did not match the given file'
       return { result: { msg: `${place}: ${sectionPattern(params)}`, rc: 0 } }
     }
-    const matches = matchAll(compileRegex(own(params.regexp), { multiline: true }), part.text)
+    const flags = { multiline: true, ascii: isUtf8 && encoding === 'latin1' }
+    const matches = matchAll(compileRegex(own(params.regexp), flags), part.text)
     const fresh = substitute(part.text, matches, own(params.replace))
     const after = text.slice(0, part.start) + fresh + text.slice(part.start + part.text.length)
     const plan = await planEdit(context, {
