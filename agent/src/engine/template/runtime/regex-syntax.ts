@@ -10,6 +10,10 @@ const UNICODE_CLASSES: Readonly<Record<string, string>> = {
 }
 const ASCII_CLASSES: Readonly<Record<string, string>> = { d: '0-9', s: ' \\t-\\r', w: 'a-zA-Z0-9_' }
 
+/** Unlike `^` and `$`, these mean the same with and without the flag m. */
+export const TEXT_START = '(?<![^])'
+export const TEXT_END = '(?![^])'
+
 const CONTROLS: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13 }
 
 const ESCAPE = /\\(?:x[\da-fA-F]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}|0[0-7]{0,2}|[0-7]{3}|\d\d?|[^])/u
@@ -76,11 +80,11 @@ function translateGroup(token: string): string {
 function translateAtom(token: string, flags: string): string {
   // Only \n ends a line in Python; in JavaScript \r does too.
   if (token === '.') return flags.includes('s') ? '[^]' : '[^\\n]'
-  if (token === '^') return flags.includes('m') ? '(?<![^\\n])' : '^'
+  if (token === '^') return flags.includes('m') ? '(?<![^\\n])' : TEXT_START
   // Python's $ also matches before a newline at the very end.
-  if (token === '$') return flags.includes('m') ? '(?![^\\n])' : '(?=$|\\n$)'
-  if (token === '\\A') return '^'
-  if (token === '\\Z') return '$'
+  if (token === '$') return flags.includes('m') ? '(?![^\\n])' : `(?=${TEXT_END}|\\n${TEXT_END})`
+  if (token === '\\A') return TEXT_START
+  if (token === '\\Z') return TEXT_END
   if (token === '\\b' || token === '\\B') return boundary(token, flags)
   if (/^\\[dsw]$/i.test(token)) return translateSet(`[${token}]`, flags)
   if (/^\\[1-9]\d?$/.test(token)) return `(?:${token})`

@@ -4,7 +4,7 @@ import vm from 'node:vm'
 import { ClusterError } from '../../../shared/errors.ts'
 import { cpuMs } from '../../../shared/sys/clock.ts'
 import { typeError } from '../../../shared/value/python.ts'
-import { splitFlags, translate } from './regex-syntax.ts'
+import { splitFlags, TEXT_END, TEXT_START, translate } from './regex-syntax.ts'
 
 export interface RegexOptions {
   readonly ignoreCase?: boolean
@@ -41,11 +41,12 @@ function build(pattern: string, given: string, anchor: RegexOptions['anchor']): 
   if (pattern.length > 10_000) throw typeError('the pattern is longer than 10000 characters')
   const [own, body] = splitFlags(pattern)
   const flags = given + own
-  const engineFlags = flags.includes('i') ? 'giu' : 'gu'
+  const engineFlags = `gu${flags.includes('i') ? 'i' : ''}${flags.includes('m') ? 'm' : ''}`
   try {
     const regex = new RegExp(translate(body, flags), engineFlags)
     if (anchor === undefined) return regex
-    return new RegExp(`^(?:${regex.source})${anchor === 'whole' ? '$' : ''}`, engineFlags)
+    const end = anchor === 'whole' ? TEXT_END : ''
+    return new RegExp(`${TEXT_START}(?:${regex.source})${end}`, engineFlags)
   } catch (error) {
     const said = error instanceof Error ? error.message : ''
     const reason =
