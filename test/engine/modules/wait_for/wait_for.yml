@@ -18,9 +18,19 @@
   answers: [{ rc: 1 }]
   expect: { status: failed, message: Timeout when waiting for file /srv/a }
 - name: names the text that did not come
-  params: { path: /srv/a, search_regex: ready }
-  answers: [{ rc: 1 }]
-  expect: { status: failed, message: Timeout when waiting for search string ready in /srv/a }
+  params: { path: /srv/a, search_regex: ready, timeout: 3 }
+  state: { asks: [{ match: sha1sum, stdout: "=starting" }] }
+  answers: [{ stdout: "0\n" }]
+  expect:
+    status: failed
+    message: Timeout when waiting for search string ready in /srv/a
+    result: { elapsed: 3 }
+- name: ignores the text when it waits for a file to go
+  params: { path: /srv/a, state: absent, search_regex: ready }
+  expect: { status: unknown, run: { script: '/! { \[ -e /srv/a \]/' } }
+- name: adds the delay to a plain wait
+  params: { timeout: 2, delay: 3 }
+  expect: { status: unknown, run: { script: /sleep 5/ } }
 - name: waits for a file to go
   params: { path: /srv/a, state: absent }
   expect: { status: unknown, run: { script: '/! { \[ -e /srv/a \]/' } }

@@ -1,11 +1,17 @@
 // wait_for: until a port answers, a path is there, or a time has passed. The waiting is done on the
-// host, in one command.
+// host, in one command, except that for a text.
 import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 import { attributeFields } from '../common/file-attributes.ts'
-import { defineModule } from '../common/module.ts'
+import {
+  type Completion,
+  defineModule,
+  type ModuleContext,
+  type ResultFields,
+} from '../common/module.ts'
 import { choice, int, path, text, words } from '../common/params.ts'
+import { awaitMatch, fileSource, portSource, searchPattern } from './wait-for-text.ts'
 
 const schema = z.object({
   host: text().default('127.0.0.1').describe('name or address, seen from the host'),
@@ -18,7 +24,9 @@ const schema = z.object({
   delay: int().default(0).describe('seconds before the first check'),
   sleep: int().default(1).describe('seconds between checks'),
   connect_timeout: int().default(5).describe('timeout of one check, in seconds'),
-  search_regex: text().optional().describe('extended regular expression to find in the file'),
+  search_regex: text()
+    .optional()
+    .describe('Python regular expression to find in the file, or in what the port sends'),
   active_connection_states: words()
     .default(['ESTABLISHED', 'FIN_WAIT1', 'FIN_WAIT2', 'SYN_RECV', 'SYN_SENT', 'TIME_WAIT'])
     .describe('states of connections that drained waits for'),
@@ -33,11 +41,23 @@ export const waitFor = defineModule({
   summary: 'Wait for a port, a path or a time.',
   params: schema,
   effect: 'runs',
-  returns: { elapsed: 'seconds waited', port: 'as given', path: 'as given', state: 'as given' },
+  returns: {
+    elapsed: 'seconds waited',
+    port: 'as given',
+    path: 'as given',
+    state: 'as given',
+    search_regex: 'as given',
+    match_groups: 'the groups that search_regex matched',
+    match_groupdict: 'its named groups',
+  },
   examples: `- wait_for:
     port: 6817
     timeout: 60`,
-  probe: (params, { host }) => {
+  notes: [
+    '`search_regex` has no effect with the states stopped, absent and drained, as in Ansible.',
+    'With `async`, the search for `search_regex` runs when the job is polled.',
+  ],
+  probe: (params, context) => {
     if (params.port !== undefined && params.path !== undefined) {
       return { failure: 'port and path parameter can not both be passed to wait_for' }
     }
@@ -46,48 +66,78 @@ export const waitFor = defineModule({
         failure: 'state drained needs a port',
       }
     }
-    const result = { port: params.port, path: params.path, state: params.state }
+    const pattern = patternOf(params)
     return {
       run: { script: script(params), limitMs: (params.timeout + params.delay + 30) * 1000 },
       isChanged: false,
       finish: async ([ran]) => {
-        const elapsed = Number.parseInt(ran?.stdout.toString('latin1') ?? '', 10) || 0
-        const rest = Object.fromEntries(
-          Object.entries(result).filter(([, value]) => value !== undefined),
-        )
-        if (ran?.rc === 0) {
-          const there =
-            params.path === undefined ? null : await host.stat(params.path, { follow: true })
-          const found = there === null || there instanceof Unknown ? {} : attributeFields(there)
-          return { result: { ...rest, ...found, elapsed } }
+        const waited = Number.parseInt(ran?.stdout.toString('latin1') ?? '', 10) || 0
+        const sinceMs = context.connection.now()
+        const deadlineMs = sinceMs + (params.timeout - waited) * 1000
+        let found: Completion | undefined = ran?.rc === 0 ? {} : undefined
+        if (pattern !== undefined) found = await search(params, context, pattern, deadlineMs)
+        const elapsed = waited + Math.floor((context.connection.now() - sinceMs) / 1000)
+        if (found === undefined || found.failure !== undefined) {
+          const failure = found?.failure ?? params.msg ?? timeoutMessage(params, context.host.name)
+          return { result: { elapsed }, failure }
         }
-        return { result: { elapsed }, failure: params.msg ?? timeoutMessage(params, host.name) }
+        return { result: { ...(await resultOf(params, context)), ...found.result, elapsed } }
       },
     }
   },
 })
 
-function timeoutMessage(params: Params, host: string): string {
-  if (params.port !== undefined) return `Timeout when waiting for ${params.host}:${params.port}`
-  if (params.search_regex !== undefined) {
-    return `Timeout when waiting for search string ${params.search_regex} in ${params.path}`
+function isWanted({ state }: Params): boolean {
+  return state === 'started' || state === 'present'
+}
+
+function patternOf(params: Params): RegExp | undefined {
+  const hasText = isWanted(params) && (params.port ?? params.path) !== undefined
+  return hasText && params.search_regex ? searchPattern(params.search_regex) : undefined
+}
+
+function search(params: Params, context: ModuleContext, pattern: RegExp, deadlineMs: number) {
+  const { host, port, path = '', connect_timeout: connectSeconds } = params
+  const source =
+    port === undefined
+      ? fileSource(context, path)
+      : portSource(context, { host, port, connectSeconds })
+  return awaitMatch(context, source, pattern, { deadlineMs, sleepMs: params.sleep * 1000 })
+}
+
+async function resultOf(params: Params, { host }: ModuleContext): Promise<ResultFields> {
+  const there = params.path === undefined ? null : await host.stat(params.path, { follow: true })
+  return {
+    port: params.port ?? null,
+    path: params.path ?? null,
+    state: params.state,
+    search_regex: params.search_regex ?? null,
+    match_groups: [],
+    match_groupdict: {},
+    ...(there === null || there instanceof Unknown ? {} : attributeFields(there)),
   }
-  return params.path === undefined
-    ? `Timeout on ${host}`
-    : `Timeout when waiting for file ${params.path}`
+}
+
+function timeoutMessage(params: Params, host: string): string {
+  const place = params.port === undefined ? params.path : `${params.host}:${params.port}`
+  if (place === undefined) return `Timeout on ${host}`
+  if (patternOf(params) !== undefined) {
+    return `Timeout when waiting for search string ${params.search_regex} in ${place}`
+  }
+  return `Timeout when waiting for ${params.port === undefined ? 'file ' : ''}${place}`
 }
 
 /** A script that polls, and prints the elapsed seconds. */
 function script(params: Params): string {
-  const isWanted = params.state === 'started' || params.state === 'present'
   const begin = 's=$(date +%s); e() { echo $(( $(date +%s) - s )); }'
   if (params.port === undefined && params.path === undefined) {
-    return `${begin}; sleep ${params.delay || params.timeout}; e`
+    return `${begin}; sleep ${params.delay + params.timeout}; e`
   }
+  if (patternOf(params) !== undefined) return `${begin}; sleep ${params.delay}; e`
   const test =
     params.state === 'drained'
       ? drained(params)
-      : isWanted
+      : isWanted(params)
         ? look(params)
         : `! { ${look(params)}; }`
   return [
@@ -100,11 +150,7 @@ function script(params: Params): string {
 }
 
 function look(params: Params): string {
-  if (params.port === undefined) {
-    const file = quoteWord(params.path ?? '')
-    if (params.search_regex === undefined) return `[ -e ${file} ]`
-    return `grep -E -q -e ${quoteWord(params.search_regex)} -- ${file}`
-  }
+  if (params.port === undefined) return `[ -e ${quoteWord(params.path ?? '')} ]`
   const [target, port] = [quoteWord(params.host), String(params.port)]
   const limit = `timeout ${params.connect_timeout}`
   // bash has sockets of its own; where there is no bash, nc or python3 serves.
