@@ -90,7 +90,9 @@ function fileglob(call: LookupCall): Value {
 export const FILE_LOOKUPS = {
   env: ({ terms, options }) =>
     terms.map((term) => {
-      const value = environment(str(term)) ?? options.value('default') ?? ''
+      // process.env also has the members of every object, such as `constructor`.
+      const set: unknown = environment(str(term))
+      const value = typeof set === 'string' ? set : (options.value('default') ?? '')
       if (!(value instanceof Undefined)) return value
       return new Undefined(`the environment variable ${str(term)} is not set`)
     }),

@@ -4,6 +4,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { makeFolders, readTextIfThere, writeAtomic } from '../../shared/sys/files.ts'
 import { str } from '../../shared/value/python.ts'
 import { Unknown, type Value } from '../../shared/value/value.ts'
+import { asText } from '../template/filters/arguments.ts'
 import { hashPassword, newSaltFor } from '../template/filters/password.ts'
 import { namedIn, termWords, unnamedIn } from '../template/lookups/terms.ts'
 import type { Options } from '../template/runtime/options.ts'
@@ -45,7 +46,7 @@ interface Request {
 
 /** `path length=12 chars=digits`. The path may have spaces, and `=` in its first word. */
 function readTerm(term: Value, call: LookupCall): Request {
-  const [, path = '', rest = ''] = /^(.*?)(?: +(\w+=.*))?$/s.exec(str(term)) ?? []
+  const [, path = '', rest = ''] = /^(.*?)(?: +(\w+=.*))?$/s.exec(asText(term, 'the path')) ?? []
   const words = termWords(rest)
   const stray = unnamedIn(words)
   if (stray !== '') {

@@ -10,7 +10,15 @@ import { GLOBALS } from './globals.ts'
 import { readHeader } from './header.ts'
 import type { FileOptions, TemplateContext } from './runtime/context.ts'
 import { JinjaLexer } from './syntax/lexer.ts'
-import { type Node, type Parent, type SymbolNode, type TestNode, walk } from './syntax/nodes.ts'
+import { embedLookupTerms } from './syntax/lookup-terms.ts'
+import {
+  make,
+  type Node,
+  type Parent,
+  type SymbolNode,
+  type TestNode,
+  walk,
+} from './syntax/nodes.ts'
 import { JinjaParser } from './syntax/parser.ts'
 import { SyntaxMistake } from './syntax/syntax-error.ts'
 
@@ -94,7 +102,14 @@ function parse(source: string, kind: Kind, fileOptions: FileOptions): Node {
   if (kind === 'expression') lexer.startInCode()
   lexer.keepsBackslashes = kind === 'template'
   const parser = new JinjaParser(lexer)
-  return kind === 'expression' ? parser.parseOnlyExpression() : parser.parseAsRoot()
+  const root = kind === 'expression' ? parser.parseOnlyExpression() : parser.parseAsRoot()
+  if (/\b(?:lookup|query|q)\s*\(/.test(kept)) embedLookupTerms(root, parseTerm)
+  return root
+}
+
+function parseTerm(text: string): Node {
+  const root = parse(text, 'file', PART)
+  return onlyExpression(root) ?? make('Captured', root, root)
 }
 
 function tags(options: FileOptions): Record<string, string> {

@@ -3,7 +3,7 @@
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { spend } from '../../shared/value/budget.ts'
-import { nearest } from '../../shared/value/missing.ts'
+import { Needy, nearest } from '../../shared/value/missing.ts'
 import { undefinedError } from '../../shared/value/python.ts'
 import { Undefined, Unknown, type Value } from '../../shared/value/value.ts'
 import { FILTERS } from './filters/index.ts'
@@ -37,6 +37,7 @@ export class TemplateEngine implements Engine {
     const row = findFilter(name)
     if (row === undefined) throw unknownName('filter', name)
     const blocked = this.blocked(row, input, args, kwargs)
+    if (blocked instanceof Undefined) return passedOn(blocked)
     if (blocked !== undefined) return blocked
     const call = bind(`the filter '${name}'`, row.params ?? '', args, kwargs)
     return row.run(input, call.bound, { engine: this, rest: call.rest, kwargs: call.kwargs })
@@ -51,6 +52,7 @@ export class TemplateEngine implements Engine {
     const row = findTest(name)
     if (row === undefined) throw unknownName('test', name)
     const blocked = this.blocked(row, input, args, kwargs)
+    if (blocked instanceof Undefined) throw undefinedError(blocked)
     if (blocked !== undefined) return blocked
     const call = bind(`the test '${name}'`, row.params ?? '', args, kwargs)
     return row.run(input, call.bound, { engine: this, rest: call.rest, kwargs: call.kwargs })
@@ -65,18 +67,27 @@ export class TemplateEngine implements Engine {
     input: Value,
     args: Arg[],
     kwargs: Map<string, Value>,
-  ): Unknown | undefined {
+  ): Unknown | Undefined | undefined {
     spend()
     const values = kwargs.size === 0 ? args : [...args, ...kwargs.values()]
     const top = input instanceof Unknown ? input : topUnknown(values)
     if (top !== undefined && row.acceptsUnknown !== true) return top
     if (row.acceptsUndefined === true) return undefined
-    if (input instanceof Undefined) throw undefinedError(input)
-    for (const value of values) if (value instanceof Undefined) throw undefinedError(value)
+    if (input instanceof Undefined) return input
+    for (const value of values) if (value instanceof Undefined) return value
     if (row.passesUnknown === true) return undefined
     if (this.context.unknowns === false) return undefined
     return deepUnknown(input) ?? deepUnknown(values as Value[])
   }
+}
+
+/** A filter of something undefined is undefined, so that a later `default` can replace it. */
+function passedOn(missing: Undefined): Undefined {
+  if (missing.isEmpty) throw undefinedError(missing)
+  // The usable members of a half-defined value are not those of the filter's result.
+  if (missing instanceof Needy && missing.members)
+    return new Undefined(missing.message, missing.origin)
+  return missing
 }
 
 export function unknownName(kind: 'filter' | 'test', name: string): ClusterError {

@@ -9,6 +9,7 @@ import { undefinedError } from '../../shared/value/python.ts'
 import {
   type Dict,
   isDict,
+  OMIT,
   Omit,
   Sealed,
   Template,
@@ -25,6 +26,7 @@ import { type Kind, load, located, type Program, start } from './compile-source.
 import { readLiteral } from './literal.ts'
 import type { FileOptions, TemplateContext } from './runtime/context.ts'
 import { tuple } from './runtime/operators.ts'
+import { openSealed } from './runtime/sealed.ts'
 import { UnknownReached } from './runtime/unknown.ts'
 import { freeNamesOf } from './syntax/free-variables.ts'
 import { SyntaxMistake } from './syntax/syntax-error.ts'
@@ -57,7 +59,7 @@ export function truth3(
  * type; members that turn out to be `omit` are left out.
  */
 export function render(value: Value, context: TemplateContext): Value {
-  if (value instanceof Sealed) return value.open()
+  if (value instanceof Sealed) return openSealed(value)
   if (value instanceof Template) return renderTemplate(value, context)
   if (writtenText(value) !== undefined) return value
   if (Array.isArray(value)) {
@@ -78,7 +80,11 @@ function renderDict(value: Dict, context: TemplateContext): Dict {
 
 function renderTemplate({ source, origin }: Template, context: TemplateContext): Value {
   return perform(source, 'template', origin, context, (program, frame) => {
-    if (program.value === undefined) return readLiteral(withNewlines(print(program, frame), source))
+    if (program.value === undefined) {
+      const { text, omitCount } = print(program, frame)
+      // `{% if x %}a{% else %}{{ omit }}{% endif %}` leaves its argument out.
+      return text === '' && omitCount === 1 ? OMIT : readLiteral(withNewlines(text, source))
+    }
     const found = program.value(frame)
     if (found instanceof Undefined && found.isEmpty) return ''
     const value = finished(found)
@@ -97,7 +103,7 @@ export function renderFile(
 ): string | Unknown {
   const origin = { file, line: 1, column: 1 }
   const run = (program: Program, frame: Frame): string => {
-    const text = print(program, frame)
+    const { text } = print(program, frame)
     return options?.keepTrailingNewline === false ? text : withNewlines(text, source)
   }
   return perform(source, 'file', origin, context, run, options)
@@ -119,10 +125,10 @@ function newlinesAtEnd(text: string): number {
   return text.length - end
 }
 
-function print(program: Program, frame: Frame): string {
+function print(program: Program, frame: Frame): Sink {
   const out = new Sink()
   if (program.body !== undefined) runWhole(program.body, frame, out)
-  return out.text
+  return out
 }
 
 /** Throws TEMPLATE_SYNTAX at the exact place when the text is no template. */
@@ -184,11 +190,25 @@ function explained(error: unknown, frame: Frame): unknown {
     const where = frame.runtime.position()
     return new ClusterError('TEMPLATE_TYPE', 'the text is not valid UTF-8', { where, cause: error })
   }
+  if (isSystemError(error)) {
+    const details = {
+      where: frame.runtime.position(),
+      hint: 'check the path or the command',
+      cause: error,
+    }
+    return new ClusterError('FILE_UNREADABLE', error.message, details)
+  }
   if (!(error instanceof RangeError)) return withWhere(error, frame.runtime.position())
   return new ClusterError('TEMPLATE_REFUSED', 'the template nests or grows without bounds', {
     where: frame.runtime.position(),
     cause: error,
   })
+}
+
+/** What Node throws when a lookup or a test of paths passes on a name that the system refuses. */
+function isSystemError(error: unknown): error is Error {
+  const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException
+  return syscall !== undefined || code === 'ERR_INVALID_ARG_VALUE'
 }
 
 const WRAPPED = /^(\s*\{\{-?)([^]*?)-?\}\}\s*$/

@@ -1,5 +1,6 @@
 // The variables that only a template file sees: its path, owner and modification time, and the
-// `ansible_managed` string made from them. As in Ansible, they override all other variables.
+// `ansible_managed` string made from them. As in Ansible, they override all other variables,
+// except that a variable `ansible_managed` wins over the string.
 
 import type { Value } from '../../shared/value/value.ts'
 import type { AuthorFiles } from '../playbook/files/source-files.ts'
@@ -37,7 +38,7 @@ export function templateNames(
     ['uid', owner],
   ])
   const mark = formatFields(managed ?? MANAGED_DEFAULT, [], fields, noMember)
-  return new Map<string, Value>([
+  const names = new Map<string, Value>([
     ['template_host', host],
     ['template_path', file.name],
     ['template_fullpath', file.path],
@@ -45,8 +46,9 @@ export function templateNames(
     ['template_uid', owner],
     ['template_mtime', local(modifiedMs)],
     ['template_run_date', local(nowMs)],
-    ['ansible_managed', strftime(mark, modifiedMs, zone)],
   ])
+  if (scope.find('ansible_managed') !== undefined) return names
+  return names.set('ansible_managed', strftime(mark, modifiedMs, zone))
 }
 
 /** The fields are texts, which have nothing within. */

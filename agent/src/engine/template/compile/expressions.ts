@@ -3,8 +3,9 @@
 import { ClusterError } from '../../../shared/errors.ts'
 import { checkListLength } from '../../../shared/value/budget.ts'
 import { dictSet, str } from '../../../shared/value/python.ts'
-import { type Dict, Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
+import { type Dict, OMIT, Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
 import { attribute, subscript } from '../methods/access.ts'
+import { withoutOmit } from '../runtime/omit.ts'
 import * as operators from '../runtime/operators.ts'
 import { slice } from '../runtime/slice.ts'
 import { deepUnknown } from '../runtime/unknown.ts'
@@ -202,5 +203,5 @@ function impossible(node: Nodes.Node): Error {
 /** Text for output: None prints as nothing there, as Ansible has it. */
 export function outputText(value: Value): string | Unknown {
   if (typeof value === 'string') return value
-  return value === null ? '' : (deepUnknown(value) ?? str(value))
+  return value === null || value === OMIT ? '' : (deepUnknown(value) ?? str(withoutOmit(value)))
 }

@@ -105,6 +105,7 @@ export function runWhole(body: Exec, frame: Frame, out: Sink): void {
   const parent = frame.names.get(' parent')
   if (typeof parent !== 'string') {
     out.add(own.text)
+    out.omitCount += own.omitCount
     return
   }
   const loaded = door().load(parent, frame)

@@ -129,6 +129,8 @@ export class Frame {
 /** Where a template's text goes. */
 export class Sink {
   text = ''
+  /** How often `omit` was printed; it leaves no text. */
+  omitCount = 0
 
   add(text: string): void {
     this.text += text

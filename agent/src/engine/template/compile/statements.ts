@@ -1,6 +1,6 @@
 // Statements compiled to closures: each prints into a sink and may end the loop around it.
 import { ClusterError } from '../../../shared/errors.ts'
-import { Unknown, type Value } from '../../../shared/value/value.ts'
+import { OMIT, Unknown, type Value } from '../../../shared/value/value.ts'
 import { UnknownReached } from '../runtime/unknown.ts'
 import type * as Nodes from '../syntax/nodes.ts'
 import { assignTo } from './assign.ts'
@@ -64,6 +64,7 @@ function outputPart(node: Nodes.Node): Exec {
     frame.runtime.spot = node
     const text = outputText(value)
     if (text instanceof Unknown) throw new UnknownReached(text)
+    if (value === OMIT) out.omitCount += 1
     out.add(text)
     return undefined
   }

@@ -2,14 +2,24 @@
 
 import { ClusterError } from '../../../shared/errors.ts'
 import { checkListLength, spend } from '../../../shared/value/budget.ts'
-import { equals, orElse, str, typeError, undefinedError } from '../../../shared/value/python.ts'
-import { Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
+import {
+  equals,
+  orElse,
+  str,
+  truth,
+  typeError,
+  undefinedError,
+} from '../../../shared/value/python.ts'
+import { Tuple, Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
 import { warn } from '../../../shared/warnings.ts'
 import { namedTuple, tuple } from '../runtime/operators.ts'
 import type { Arg, Call, Engine, Filter, Filters } from '../runtime/plugin.ts'
-import { sorted, unique } from '../runtime/sequence.ts'
+import { sorted, tryListOf, unique } from '../runtime/sequence.ts'
 import { UnknownReached } from '../runtime/unknown.ts'
 import { asList, asMapping, boolOr, intOr, warnOfOthers } from './arguments.ts'
+
+/** The values of several attributes. Unlike a list in the data, each is compared without case. */
+class Keys extends Tuple {}
 
 /** Finds `a.b.0` in an item; several names with commas give a tuple. */
 export function reader(name: Arg, engine: Engine, otherwise?: Value): (item: Value) => Value {
@@ -24,7 +34,7 @@ export function reader(name: Arg, engine: Engine, otherwise?: Value): (item: Val
   }
   const [only = []] = paths
   if (paths.length === 1) return (item) => follow(item, only)
-  return (item) => tuple(paths.map((path) => follow(item, path)))
+  return (item) => Keys.from(paths, (path) => follow(item, path))
 }
 
 /** Text compares without case unless that is asked for. */
@@ -34,13 +44,11 @@ function folded(read: (item: Value) => Value, caseSensitive: boolean): (item: Va
 
 function fold(value: Value): Value {
   if (typeof value === 'string') return value.toLowerCase()
-  return Array.isArray(value) && value.some((part) => typeof part === 'string')
-    ? tuple(value.map(fold))
-    : value
+  return value instanceof Keys ? tuple(value.map(fold)) : value
 }
 
 function map(input: Value, { engine, rest, kwargs }: Call): Value {
-  if (input === null) return []
+  if (!truth(input)) return []
   const list = asList(input)
   const name = kwargs.get('attribute')
   if (rest.length === 0 && name !== undefined) {
@@ -78,15 +86,7 @@ function itself(item: Value): Value {
 
 function usable(value: Value): boolean | Unknown {
   if (value instanceof Undefined) throw undefinedError(value)
-  return value instanceof Unknown ? value : isTrue(value)
-}
-
-function isTrue(value: Value): boolean {
-  return !(value === null || value === false || value === 0 || value === '') && !isEmpty(value)
-}
-
-function isEmpty(value: Value): boolean {
-  return (Array.isArray(value) && value.length === 0) || (value instanceof Map && value.size === 0)
+  return value instanceof Unknown ? value : truth(value)
 }
 
 function choose(byAttribute: boolean, wanted: boolean): Filter {
@@ -94,8 +94,9 @@ function choose(byAttribute: boolean, wanted: boolean): Filter {
     params: '* **',
     passesUnknown: true,
     run: (input, _args, call) => {
+      if (!truth(input)) return []
       const keep = chooser(call, byAttribute)
-      return asList(input ?? []).filter((item) => {
+      return asList(input).filter((item) => {
         const kept = keep(item)
         if (kept instanceof Unknown) throw new UnknownReached(kept)
         return kept === wanted
@@ -161,12 +162,16 @@ function slices(input: Value, [count, fill]: Arg[]): Value {
 }
 
 function random(seed: Arg, { engine }: Call): number {
-  if (seed !== undefined && seed !== null) return seeded(JSON.stringify(seed))
+  if (seed !== undefined && seed !== null) return seeded(seedText(seed))
   const source = engine.context.random
   if (source !== undefined) return source()
   throw new ClusterError('TEMPLATE_REFUSED', 'randomness without a seed is refused here', {
     hint: 'give a seed, for instance seed=inventory_hostname',
   })
+}
+
+function seedText(seed: Value): string {
+  return JSON.stringify(seed, (_, part: unknown) => (typeof part === 'bigint' ? `${part}` : part))
 }
 
 /** A number from 0 up to 1 that follows from a text (FNV-1a, then one xorshift). */
@@ -203,9 +208,9 @@ export const CHOOSING: Filters = {
     run: (input, [sensitive, name], { engine }) =>
       unique(asList(input), folded(reader(name, engine), boolOr(sensitive, false))),
   },
-  groupby: { params: 'attribute default case_sensitive', run: groupBy },
-  batch: { params: 'linecount fill_with', run: batch },
-  slice: { params: 'slices fill_with', run: slices },
+  groupby: { params: 'attribute! default case_sensitive', run: groupBy },
+  batch: { params: 'linecount! fill_with', run: batch },
+  slice: { params: 'slices! fill_with', run: slices },
   dictsort: {
     params: 'case_sensitive by reverse',
     run: (input, [sensitive, by = 'key', reverse]) => {
@@ -221,6 +226,9 @@ export const CHOOSING: Filters = {
     run: (input, args, call) => {
       const part = random(args[2], call)
       if (typeof input === 'string' || Array.isArray(input)) {
+        if (truth(args[0] ?? null) || truth(args[1] ?? null)) {
+          throw typeError('start and step of random can only be used with a number')
+        }
         const list = asList(input)
         return (
           list[Math.floor(part * list.length)] ??
@@ -236,9 +244,11 @@ export const CHOOSING: Filters = {
   shuffle: {
     params: 'seed',
     run: (input, [seed], call) => {
-      const list = [...asList(input)]
+      const items = tryListOf(input)
+      if (items === undefined) return input
+      const list = [...items]
       for (let index = list.length - 1; index > 0; index -= 1) {
-        const salt = seed === undefined ? undefined : `${JSON.stringify(seed)}${index}`
+        const salt = seed === undefined || seed === null ? undefined : `${seedText(seed)}${index}`
         const other = Math.floor(random(salt, call) * (index + 1))
         const kept = list[index] as Value
         list[index] = list[other] as Value

@@ -1,15 +1,12 @@
 // Filters on dicts.
 import { checkListLength, spend } from '../../../shared/value/budget.ts'
-import { asDict, dictGet, dictSet, repr, typeError } from '../../../shared/value/python.ts'
+import { dictGet, dictSet, repr, typeError } from '../../../shared/value/python.ts'
 import { type Dict, isDict, type Value } from '../../../shared/value/value.ts'
 import { tuple } from '../runtime/operators.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
 import { includes } from '../runtime/sequence.ts'
 import { asList, asMapping, boolOr, textOr } from './arguments.ts'
-
-export function asDictOrUndefined(value: Value): Dict | undefined {
-  return asDict(value)
-}
+import { elementsOf } from './sets.ts'
 
 type MergeLists = (below: Value[], above: Value[]) => Value[]
 
@@ -51,7 +48,7 @@ function combineAll(input: Value, rest: Value[], kwargs: Map<string, Value>): Va
       throw typeError("'recursive' and 'list_merge' are the only valid keyword arguments")
     }
   }
-  const dicts = [input, ...rest].flatMap((part) => (Array.isArray(part) ? part : [part]))
+  const dicts = [input, ...rest].flat().filter((part) => part !== null)
   let made: Dict = new Map()
   for (const dict of dicts)
     made = combine(made, asMapping(dict, 'what is combined'), recursive, lists)
@@ -75,8 +72,10 @@ function fromItems(input: Value, [keyName, valueName]: Arg[]): Dict {
 
 function rekey(input: Value, [key = '', duplicates]: Arg[]): Dict {
   const how = textOr(duplicates, 'error')
-  const dict = asDict(input)
-  const items = dict === undefined ? asList(input) : [...dict.values()]
+  if (how !== 'error' && how !== 'overwrite') {
+    throw typeError(`duplicates must be 'error' or 'overwrite', not '${how}'`)
+  }
+  const items = elementsOf(input)
   const made: Dict = new Map()
   for (const item of items) {
     const name = dictGet(asMapping(item, 'each item'), key)
@@ -117,9 +116,9 @@ export const DICTIONARIES: Filters = {
   },
   items2dict: { params: 'key_name value_name', passesUnknown: true, run: fromItems },
   items: { passesUnknown: true, run: toPairs },
-  rekey_on_member: { params: 'key duplicates', run: rekey },
+  rekey_on_member: { params: 'key! duplicates', run: rekey },
   extract: {
-    params: 'container morekeys',
+    params: 'container! morekeys',
     passesUnknown: true,
     run: (input, [container = null, more], { engine }) => {
       let value = engine.member(container, input)

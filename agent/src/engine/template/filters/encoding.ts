@@ -6,7 +6,7 @@ import { encodeText } from '../../../shared/text/encoding.ts'
 import { asDict, str, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
 import type { Filters } from '../runtime/plugin.ts'
-import { asText, boolOr, textOr } from './arguments.ts'
+import { asList, asText, boolOr, textOr } from './arguments.ts'
 
 /** OpenSSL's name of each hash of Python's hashlib. */
 const HASHES: ReadonlyMap<string, string> = new Map([
@@ -27,7 +27,7 @@ function hash(input: Value, name: string): string {
 const UUID_NAMESPACE = '361e6d51-faec-444a-9079-341386da8e2e'
 
 function uuid(text: string, namespace: string): string {
-  const space = Buffer.from(namespace.replaceAll('-', ''), 'hex')
+  const space = Buffer.from(namespace.replaceAll(/[-{}]/g, ''), 'hex')
   if (space.length !== 16) throw typeError(`'${namespace}' is not a UUID`)
   const bytes = createHash('sha1').update(space).update(text, 'utf8').digest().subarray(0, 16)
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x50
@@ -57,24 +57,32 @@ function urlencode(input: Value): string {
   if (dict !== undefined) return [...dict].map(([key, item]) => line(key, item)).join('&')
   if (!Array.isArray(input)) return percent(str(input), '/')
   return input
-    .map((pair) => (Array.isArray(pair) ? line(pair[0] ?? '', pair[1] ?? '') : ''))
+    .map((pair) => {
+      const [key = null, item, ...more] = asList(pair, 'each item')
+      if (item === undefined || more.length > 0) throw typeError('urlencode needs pairs')
+      return line(key, item)
+    })
     .join('&')
 }
 
 const URL_PARTS = /^(?:([a-zA-Z][\w+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s
 
-function urlsplit(text: string, wanted: string): Value {
+export function urlsplit(text: string, wanted: string): Value {
   const [, scheme = '', netloc = '', path = '', query = '', fragment = ''] =
     URL_PARTS.exec(text) ?? []
-  const [, user, password, host = '', port] =
-    /^(?:([^:@]*)(?::([^@]*))?@)?(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(netloc) ?? []
+  const [, user, password, host = '', port = ''] =
+    /^(?:([^:]*)(?::(.*))?@)?(\[[^\]]*\]|[^:@]*)(?::([^@]*))?$/s.exec(netloc) ?? []
+  const isPortAsked = wanted === '' || wanted === 'port'
+  if (isPortAsked && !(/^\d*$/.test(port) && Number(port) <= 65_535)) {
+    throw typeError(`'${port}' is not a port number`)
+  }
   const parts = new Map<Value, Value>([
     ['fragment', fragment],
     ['hostname', host === '' ? null : host.replace(/^\[|\]$/g, '').toLowerCase()],
     ['netloc', netloc],
     ['password', password ?? null],
     ['path', path],
-    ['port', port === undefined ? null : Number(port)],
+    ['port', port === '' ? null : Number(port)],
     ['query', query],
     ['scheme', scheme.toLowerCase()],
     ['username', user ?? null],
@@ -102,7 +110,9 @@ export const ENCODINGS: Filters = {
     run: (input, [name, urlsafe]) => {
       const given = asText(input, 'what b64decode reads')
       const text = boolOr(urlsafe, false) ? given.replaceAll('-', '+').replaceAll('_', '/') : given
-      if (!/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(text)) throw typeError('the text is not valid base64')
+      const isCut = text.replaceAll(/[\s=]/g, '').length % 4 === 1
+      if (isCut || !/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(text))
+        throw typeError('the text is not valid base64')
       return decodeAs(Buffer.from(text, 'base64'), textOr(name, 'utf-8'))
     },
   },

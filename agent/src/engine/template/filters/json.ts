@@ -3,6 +3,7 @@
 import { boundText } from '../../../shared/value/budget.ts'
 import { int, isFloat, numberText, numeric, toNumber } from '../../../shared/value/number.ts'
 import { asDict, compare, str, typeError, typeName } from '../../../shared/value/python.ts'
+import { Duration } from '../../../shared/value/time.ts'
 import { type Dict, float, Timestamp, type Value } from '../../../shared/value/value.ts'
 import { Options } from '../runtime/options.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
@@ -13,6 +14,8 @@ interface JsonStyle {
   readonly item: string
   readonly key: string
   readonly sort: boolean
+  /** Keys are sorted before they become text, as by Jinja's tojson: 9 comes before 80. */
+  readonly sortsByValue?: boolean
   readonly ascii: boolean
   /** NaN and the infinities are errors. */
   readonly isFiniteOnly?: boolean
@@ -37,7 +40,7 @@ export function toJson(value: Value, style: JsonStyle, depth = 0): string {
       depth,
     )
   }
-  const dict = asDict(value)
+  const dict = value instanceof Duration ? undefined : asDict(value)
   if (dict !== undefined) return bracket('{', jsonEntries(dict, style, depth), '}', style, depth)
   if (value instanceof Timestamp) return JSON.stringify(value.text.replace(' ', 'T'))
   throw typeError(`an object of type ${typeName(value)} is not JSON serializable`)
@@ -45,7 +48,8 @@ export function toJson(value: Value, style: JsonStyle, depth = 0): string {
 
 function jsonEntries(dict: Dict, style: JsonStyle, depth: number): string[] {
   const entries = [...dict].filter(([key]) => !(style.skipsKeys === true && Array.isArray(key)))
-  if (style.sort) entries.sort((a, b) => compare(a[0], b[0]) ?? 0)
+  const order = style.sortsByValue === true ? (key: Value): Value => key : jsonKey
+  if (style.sort) entries.sort((a, b) => compare(order(a[0]), order(b[0])) ?? 0)
   return entries.map(
     ([key, item]) =>
       jsonText(jsonKey(key), style.ascii) + style.key + toJson(item, style, depth + 1),
@@ -68,8 +72,9 @@ function jsonNumber(number: NonNullable<ReturnType<typeof numeric>>, style: Json
 function jsonText(text: string, ascii: boolean): string {
   const quoted = JSON.stringify(text)
   if (!ascii) return quoted
-  return quoted.replace(/[\u007f-\uffff]/g, (unit) =>
-    unit === '\u007f' ? unit : `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  return quoted.replace(
+    /[\u007f-\uffff]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )
 }
 
@@ -193,7 +198,7 @@ export const JSON_FILTERS: Filters = {
     params: 'indent',
     run: (input, [indent]) => {
       const options = optionsOf('tojson', DUMP_OPTIONS, new Map(), { indent, sort_keys: true })
-      const text = toJson(input, jsonStyle(options))
+      const text = toJson(input, { ...jsonStyle(options), sortsByValue: true })
       return text.replace(/[<>&']/g, (mark) => `\\u00${mark.charCodeAt(0).toString(16)}`)
     },
   },

@@ -53,7 +53,7 @@ export const LOGIC: Filters = {
   d: byDefault,
   bool: { run: toBool },
   ternary: {
-    params: 'true_val false_val none_val',
+    params: 'true_val! false_val! none_val',
     acceptsUndefined: true,
     acceptsUnknown: true,
     run: ternary,

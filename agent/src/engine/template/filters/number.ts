@@ -46,14 +46,21 @@ function viaFloat(text: string): Value | undefined {
 
 const PREFIXES: Readonly<Record<number, string>> = { 2: '0b', 8: '0o', 16: '0x' }
 
+function baseOf(text: string): number {
+  const prefix = /^\s*[-+]?(0[box])/.exec(text.toLowerCase())?.[1]
+  return [2, 8, 16].find((base) => PREFIXES[base] === prefix) ?? 10
+}
+
 function parseInteger(text: string, base: number): number | bigint | undefined {
+  if (base === 0) return parseInteger(text, baseOf(text))
+  if (base < 2 || base > 36) return undefined
   const clean = text
     .trim()
     .toLowerCase()
     .replace(/(?<=[\da-z])_(?=[\da-z])/g, '')
   const sign = /^[-+]/.exec(clean)?.[0] ?? ''
   let digits = clean.slice(sign.length)
-  const prefix = base === 0 ? undefined : PREFIXES[base]
+  const prefix = PREFIXES[base]
   if (prefix !== undefined && digits.startsWith(prefix)) digits = digits.slice(2)
   const alphabet = '0123456789abcdefghijklmnopqrstuvwxyz'.slice(0, base)
   if (digits === '' || digits.split('').some((digit) => !alphabet.includes(digit))) return undefined
@@ -125,11 +132,13 @@ function humanReadable(size: number, isBits: boolean, unit: string): string {
   const found = UNITS.find(([letter, limit]) => (wanted === '' ? size >= limit : letter === wanted))
   const [letter, limit] = found ?? ['B', 1]
   const suffix = limit === 1 ? base : `${letter}${isBits ? 'b' : 'B'}`
-  return `${(size / limit).toFixed(2)} ${suffix}`
+  return `${formatFloat(size / limit, 'f', 2)} ${suffix}`
 }
 
+const SPELLED_UNIT = /^(?:kilo|mega|giga|tera|peta|exa|zetta|yotta)(bit|byte)$/i
+
 function humanToBytes(text: string, unit: Arg, isBits: boolean): Value {
-  const found = /^\s*(\d*\.?\d*)\s*([A-Za-z]+)?/.exec(text)
+  const found = /^\s*(\d*\.?\d*)\s*([A-Za-z]+)?\s*$/.exec(text)
   if (found === null || (found[1] ?? '') === '') {
     throw typeError(`cannot read a size from '${text}'`)
   }
@@ -139,10 +148,16 @@ function humanToBytes(text: string, unit: Arg, isBits: boolean): Value {
   const rest = name.slice(1).toLowerCase()
   const words =
     row?.[0] === 'B' ? ['', 'yte', 'ytes', 'its', 'it'] : ['', 'b', 'yte', 'ytes', 'bits']
-  if (!words.includes(rest) || (!isBits && row?.[0] !== 'B' && name.slice(1) === 'b')) {
+  const isSpelledOut = SPELLED_UNIT.exec(name)?.[1]?.toLowerCase() === (isBits ? 'bit' : 'byte')
+  if (
+    !(words.includes(rest) || isSpelledOut) ||
+    (!isBits && row?.[0] !== 'B' && name.slice(1) === 'b')
+  ) {
     throw typeError(`'${name}' is not a unit of ${isBits ? 'bits' : 'bytes'}`)
   }
-  return int(BigInt(Math.round(Number(found[1]) * (row?.[1] ?? 1))))
+  const size = Number(found[1]) * (row?.[1] ?? 1)
+  if (!Number.isFinite(size)) throw typeError(`cannot read a size from '${text}'`)
+  return int(BigInt(formatFloat(size, 'f', 0)))
 }
 
 function fileSize(size: number, binary: boolean): string {
@@ -153,7 +168,7 @@ function fileSize(size: number, binary: boolean): string {
   const index = Math.min(Math.floor(Math.log(size) / Math.log(base) + 1e-9), letters.length)
   const letter = letters[index - 1] ?? ''
   const unit = binary ? `${letter}iB` : `${letter.replace('K', 'k')}B`
-  return `${(size / base ** index).toFixed(1)} ${unit}`
+  return `${formatFloat(size / base ** index, 'f', 1)} ${unit}`
 }
 
 export const NUMBERS: Filters = {
@@ -191,14 +206,14 @@ export const NUMBERS: Filters = {
     params: 'base',
     run: (input, [base]) => {
       const [x, b] = [toNumber(need(input)), base === undefined ? Math.E : toNumber(need(base))]
-      if (x <= 0) throw typeError('math domain error')
+      if (x <= 0 || b <= 0 || b === 1) throw typeError('math domain error')
       if (b === 10) return float(Math.log10(x))
       if (b === 2) return float(Math.log2(x))
       return float(Math.log(x) / Math.log(b))
     },
   },
   pow: {
-    params: 'y',
+    params: 'y!',
     // Ansible computes in floats here, unlike the ** operator.
     run: (input, [y = 1]) => {
       const result = power(new Float(toNumber(need(input))), need(y))
@@ -226,7 +241,8 @@ export const NUMBERS: Filters = {
     params: 'binary',
     run: (input, [binary]) => {
       const size = typeof input === 'string' ? parseFloatText(input) : toNumber(need(input))
-      return fileSize(size ?? Number.NaN, boolOr(binary, false))
+      if (size === undefined) throw typeError(`cannot read a size from '${str(input)}'`)
+      return fileSize(size, boolOr(binary, false))
     },
   },
 }

@@ -1,7 +1,7 @@
 // Filters on paths. Those that depend on the controller ask the template's context.
 import path from 'node:path'
 import { ClusterError } from '../../../shared/errors.ts'
-import { str } from '../../../shared/value/python.ts'
+import { str, typeError } from '../../../shared/value/python.ts'
 import { type Value } from '../../../shared/value/value.ts'
 import { tuple } from '../runtime/operators.ts'
 import type { Call, Filters } from '../runtime/plugin.ts'
@@ -38,7 +38,27 @@ function join(parts: string[]): string {
 
 function normalize(text: string): string {
   const normal = path.posix.normalize(text)
-  return normal.length > 1 ? normal.replace(/\/$/, '') : normal
+  // POSIX gives exactly two leading slashes a meaning of their own.
+  const extra = /^\/\/(?!\/)/.test(text) ? '/' : ''
+  return extra + (normal.length > 1 ? normal.replace(/\/$/, '') : normal)
+}
+
+function commonPath(input: Value): string {
+  if (!Array.isArray(input) || input.length === 0)
+    throw typeError('commonpath needs a list of paths')
+  const paths = input.map((each) => asText(each))
+  const roots = new Set(paths.map((each) => (each.startsWith('/') ? '/' : '')))
+  if (roots.size > 1) throw typeError('commonpath cannot mix absolute and relative paths')
+  const parts = paths.map((each) => each.split('/').filter((step) => step !== '' && step !== '.'))
+  const [first = []] = parts
+  const length = first.findIndex((step, i) => parts.some((other) => other[i] !== step))
+  return [...roots].join('') + first.slice(0, length < 0 ? first.length : length).join('/')
+}
+
+function splitWindows(text: string): { drive: string; folder: string; name: string } {
+  const drive = /^(?:[A-Za-z]:|[\\/]{2}[^\\/]+[\\/][^\\/]+)/.exec(text)?.[0] ?? ''
+  const cut = Math.max(drive.length, text.lastIndexOf('/') + 1, text.lastIndexOf('\\') + 1)
+  return { drive, folder: text.slice(drive.length, cut), name: text.slice(cut) }
 }
 
 /** Has the controller complete a path. */
@@ -65,41 +85,41 @@ function relativePath(text: string, start: string, call: Call): string {
 }
 
 export const PATHS: Filters = {
-  basename: { run: (input) => basename(str(input)) },
-  dirname: { run: (input) => dirname(str(input)) },
-  splitext: { run: (input) => splitext(str(input)) },
-  normpath: { run: (input) => normalize(str(input)) },
+  basename: { run: (input) => basename(asText(input)) },
+  dirname: { run: (input) => dirname(asText(input)) },
+  splitext: { run: (input) => splitext(asText(input)) },
+  normpath: { run: (input) => normalize(asText(input)) },
   path_join: {
     run: (input) => join((Array.isArray(input) ? input : [input]).map((part) => asText(part))),
   },
-  commonpath: {
-    run: (input) => {
-      const parts = (Array.isArray(input) ? input : [input]).map((part) => asText(part).split('/'))
-      const [first = []] = parts
-      const length = first.findIndex((step, i) => parts.some((other) => other[i] !== step))
-      return first.slice(0, length < 0 ? first.length : length).join('/')
-    },
-  },
+  commonpath: { run: commonPath },
   relpath: {
     params: 'start',
     run: (input, [start], call) => relativePath(asText(input), textOr(start, '.'), call),
   },
-  win_basename: { run: (input) => path.win32.basename(str(input)) },
-  win_dirname: { run: (input) => path.win32.dirname(str(input)) },
-  win_splitdrive: {
+  win_basename: { run: (input) => splitWindows(asText(input)).name },
+  win_dirname: {
     run: (input) => {
-      const drive = /^(?:[A-Za-z]:|[\\/]{2}[^\\/]+[\\/][^\\/]+)/.exec(str(input))?.[0] ?? ''
-      return tuple([drive, str(input).slice(drive.length)])
+      const { drive, folder } = splitWindows(asText(input))
+      return drive + folder.replace(/(?<=[^\\/])[\\/]+$/, '')
     },
   },
-  realpath: { run: (input, _args, call) => onController('realpath', str(input), call) },
+  win_splitdrive: {
+    run: (input) => {
+      const { drive, folder, name } = splitWindows(asText(input))
+      return tuple([drive, folder + name])
+    },
+  },
+  realpath: { run: (input, _args, call) => onController('realpath', asText(input), call) },
   fileglob: { run: (input, _args, call) => onController('fileglob', asText(input), call) },
   expanduser: {
     run: (input, _args, call) =>
-      str(input).startsWith('~') ? onController('expanduser', str(input), call) : str(input),
+      asText(input).startsWith('~')
+        ? onController('expanduser', asText(input), call)
+        : asText(input),
   },
   expandvars: {
     run: (input, _args, call) =>
-      str(input).includes('$') ? onController('expandvars', str(input), call) : str(input),
+      asText(input).includes('$') ? onController('expandvars', asText(input), call) : asText(input),
   },
 }

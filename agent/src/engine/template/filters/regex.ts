@@ -70,14 +70,14 @@ export const REGEX: Filters = {
     },
   },
   regex_findall: {
-    params: 'regex multiline ignorecase',
+    params: 'regex! multiline ignorecase',
     run: (input, [pattern, multiline, ignoreCase]) => {
       const regex = compileRegex(textOr(pattern, ''), options(ignoreCase, multiline))
       return matchAll(regex, str(input)).map(found)
     },
   },
   regex_search: {
-    params: 'regex * ignorecase multiline',
+    params: 'regex! * ignorecase multiline',
     run: (input, [pattern, ignoreCase, multiline], { rest }) => {
       // Positional arguments behind the pattern name groups; the flags are keywords only.
       const groups = [ignoreCase, multiline].filter((arg) => typeof arg === 'string') as Value[]

@@ -1,14 +1,15 @@
 // Filters on whole lists: as sets, zipped, flattened, combined.
 import { ClusterError } from '../../../shared/errors.ts'
 import { checkListLength, spend } from '../../../shared/value/budget.ts'
-import { dictGet, orElse, str, typeError } from '../../../shared/value/python.ts'
-import { Undefined, type Value } from '../../../shared/value/value.ts'
+import { asDict, orElse, str, typeError, typeName } from '../../../shared/value/python.ts'
+import { Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
+import { member } from '../methods/access.ts'
 import { tuple } from '../runtime/operators.ts'
 import type { Arg, Filters } from '../runtime/plugin.ts'
 import { unique, ValueSet } from '../runtime/sequence.ts'
 import { characters } from '../runtime/text.ts'
-import { asList, boolOr, intOr, warnOfOthers } from './arguments.ts'
-import { asDictOrUndefined } from './dictionary.ts'
+import { UnknownReached } from '../runtime/unknown.ts'
+import { asList, asMapping, asText, boolOr, intOr, warnOfOthers } from './arguments.ts'
 
 function distinct(items: Value[]): Value[] {
   return unique(items, (item) => item)
@@ -20,7 +21,7 @@ function flatten(list: Value[], levels: number, skipNulls: boolean, depth = 0): 
   for (const item of list) {
     spend()
     if (skipNulls && (item === null || item === 'None' || item === 'null')) continue
-    if (Array.isArray(item) && levels !== 0) {
+    if (Array.isArray(item) && levels > 0) {
       flat.push(...flatten(item, levels - 1, skipNulls, depth + 1))
     } else flat.push(item)
     checkListLength(flat.length)
@@ -42,6 +43,8 @@ export function product(lists: Value[][]): Value[] {
 }
 
 function choices(list: Value[], size: number, ordered: boolean): Value[] {
+  if (size < 0) throw typeError('r must not be negative')
+  if (size > list.length) return []
   let count = 1
   for (let i = 0; i < size; i += 1) count *= (list.length - i) / (ordered ? 1 : i + 1)
   checkListLength(count * Math.max(1, size))
@@ -56,30 +59,38 @@ function choices(list: Value[], size: number, ordered: boolean): Value[] {
       if (!chosen.includes(index)) extend([...chosen, index])
     }
   }
-  if (size <= list.length) extend([])
+  extend([])
   return made
 }
 
-/** Pairs of each element with each item of the list that it holds at a key. */
-export function subelements(input: Value, path: Value, skipMissing: boolean): Value[] {
-  const dict = asDictOrUndefined(input)
-  const items = dict === undefined ? asList(input) : [...dict.values()]
-  const steps = (Array.isArray(path) ? path : str(path).split('.')).map(str)
-  const pairs: Value[] = []
+/** The items of a list, or the values of a dict. */
+export function elementsOf(input: Value): Value[] {
+  if (Array.isArray(input)) return input
+  const dict = asDict(input)
+  if (dict === undefined) throw typeError(`a list or a dict is needed, not ${typeName(input)}`)
+  return [...dict.values()]
+}
+
+/** Pairs of each item with each element of the list that it holds under the keys. */
+export function subelementPairs(items: Value[], keys: Value[], skipsMissing: boolean): Value[][] {
+  const path = keys.map(str).join('.')
+  const pairs: Value[][] = []
   for (const item of items) {
     let inner: Value | undefined = item
-    for (const step of steps) {
-      const holder = asDictOrUndefined(inner)
-      if (holder === undefined) throw typeError(`no dict to look up '${step}' in`)
-      inner = dictGet(holder, step)
-      if (inner === undefined) break
+    for (const key of keys) {
+      if (inner === undefined || inner instanceof Unknown) break
+      const isIndex: boolean = Array.isArray(inner) && typeof key === 'number'
+      inner = member(isIndex ? inner : asMapping(inner, `what holds '${str(key)}'`), key)
     }
     if (inner === undefined) {
-      if (skipMissing) continue
-      const message = `could not find '${steps.join('.')}' key in iterated item`
-      throw new ClusterError('TEMPLATE_UNDEFINED', message)
+      if (skipsMissing) continue
+      throw new ClusterError('TEMPLATE_UNDEFINED', `could not find '${path}' key in iterated item`)
     }
-    for (const value of asList(inner, 'the sub element')) pairs.push(tuple([item, value]))
+    if (inner instanceof Unknown) throw new UnknownReached(inner)
+    if (!Array.isArray(inner)) {
+      throw typeError(`the key '${path}' should point to a list, not ${typeName(inner)}`)
+    }
+    for (const element of inner) pairs.push(tuple([item, element]))
     checkListLength(pairs.length)
   }
   return pairs
@@ -116,7 +127,8 @@ export const SETS: Filters = {
   flatten: {
     params: 'levels skip_nulls',
     passesUnknown: true,
-    run: (input, [levels, skip]) => flatten(asList(input), intOr(levels, -1), boolOr(skip, true)),
+    run: (input, [levels, skip]) =>
+      flatten(asList(input), intOr(levels, Infinity), boolOr(skip, true)),
   },
   zip: {
     params: '* **',
@@ -168,13 +180,16 @@ export const SETS: Filters = {
     },
   },
   combinations: {
-    params: 'r',
+    params: 'r!',
     run: (input, [size]) => choices(asList(input), intOr(size, 2), false),
   },
   subelements: {
     params: 'subelements skip_missing',
     passesUnknown: true,
-    run: (input, [path, skip]) => subelements(input, path ?? '', boolOr(skip, false)),
+    run: (input, [path, skip]) => {
+      const keys = Array.isArray(path) ? path : asText(path, 'the key of subelements').split('.')
+      return subelementPairs(elementsOf(input), keys, boolOr(skip, false))
+    },
   },
   first: {
     passesUnknown: true,

@@ -1,7 +1,7 @@
 // Filters on text.
 
 import { boundText, checkTextLength } from '../../../shared/value/budget.ts'
-import { repr, str, typeError } from '../../../shared/value/python.ts'
+import { orElse, repr, str, typeError } from '../../../shared/value/python.ts'
 import { Tuple, type Value } from '../../../shared/value/value.ts'
 import { capitalize, justify, replace, split, splitLines, strip } from '../methods/text.ts'
 import { formatPercent } from '../runtime/format.ts'
@@ -12,22 +12,27 @@ import { asMapping, asText, boolOr, intOr, textOr, warnOfOthers } from './argume
 import { reader } from './choose.ts'
 import { wrap } from './wrap.ts'
 
+function clamp(count: number, most: number): number {
+  return Math.min(Math.max(0, count), most)
+}
+
 function indent(text: string, [width, first, blank]: Arg[]): string {
-  const mark = typeof width === 'string' ? width : ' '.repeat(Math.min(intOr(width, 4), 10_000))
+  const mark = typeof width === 'string' ? width : ' '.repeat(clamp(intOr(width, 4), 10_000))
   const lines = text.split('\n')
   checkTextLength(text.length + lines.length * mark.length)
   const keepsBlank = boolOr(blank, false)
   const [head = '', ...rest] = lines
   const moved = rest.map((line) => (line === '' && !keepsBlank ? line : mark + line))
-  const start = boolOr(first, false) && (head !== '' || keepsBlank) ? mark + head : head
+  const start = boolOr(first, false) ? mark + head : head
   return [start, ...moved].join('\n')
 }
 
 function truncate(text: string, [length, killwords, end, leeway]: Arg[]): string {
   const [size, mark] = [intOr(length, 255), textOr(end, '...')]
   if (size < mark.length) throw typeError(`expected length >= ${mark.length}, got ${size}`)
-  if (text.length <= size + intOr(leeway, 5)) return text
-  const cut = text.slice(0, size - mark.length)
+  const all = characters(text)
+  if (all.length <= size + intOr(leeway, 5)) return text
+  const cut = all.slice(0, size - mark.length).join('')
   if (boolOr(killwords, false)) return cut + mark
   const space = cut.lastIndexOf(' ')
   return (space < 0 ? cut : cut.slice(0, space)) + mark
@@ -52,7 +57,19 @@ function stripTags(text: string): string {
     from = end + closing.length
   }
   const words = (kept + text.slice(from)).split(/\s+/)
-  return words.filter((word) => word !== '').join(' ')
+  return unescapeHtml(words.filter((word) => word !== '').join(' '))
+}
+
+const NAMED_ENTITIES: ReadonlyMap<string, string> = new Map(
+  Object.entries({ amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: '\xa0' }),
+)
+
+function unescapeHtml(text: string): string {
+  return text.replaceAll(/&(?:#(\d{1,6}|x[\da-f]{1,5})|(\w+));/gi, (written, code, name) =>
+    code === undefined
+      ? (NAMED_ENTITIES.get(name as string) ?? written)
+      : String.fromCodePoint(Number(`0${code}`)),
+  )
 }
 
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -76,7 +93,7 @@ const STYLES: Readonly<Record<string, [begin: string, mark: string, end: string]
 }
 
 function times(count: Arg): number {
-  return Math.min(Math.max(0, intOr(count, 1)), 1000)
+  return clamp(intOr(count, 1), 1000)
 }
 
 /** Ansible's comment: a box of comment lines around the text. */
@@ -96,11 +113,12 @@ function comment(text: string, args: Arg[], kwargs: Map<string, Value>): string 
   const end = option('end', row[2])
   const bar = mark.trimEnd()
   const prefix = option('prefix', bar)
-  const before = prefix === '' ? '' : (prefix + newline).repeat(times(kwargs.get('prefix_count')))
+  const bareLine = prefix === newline ? prefix : prefix + newline
+  const before = prefix === '' ? '' : bareLine.repeat(times(kwargs.get('prefix_count')))
   const after = (newline + option('postfix', bar)).repeat(times(kwargs.get('postfix_count')))
   const body = text
     .split(newline)
-    .map((line) => (line === '' ? bar : mark + line))
+    .map((line, index, lines) => (line === '' && index < lines.length - 1 ? bar : mark + line))
     .join(newline)
   const opening = begin === '' ? '' : begin + newline
   return boundText(opening + before + body + after + (end === '' ? '' : newline + end))
@@ -120,9 +138,9 @@ export const TEXT: Filters = {
     run: (input, [chars]) => strip(str(input), chars, true, true),
   },
   replace: {
-    params: 'old new count',
+    params: 'old! new! count',
     run: (input, [from, to, count]) =>
-      replace(str(input), str(from ?? ''), str(to ?? ''), intOr(count, -1)),
+      replace(str(input), str(from ?? null), str(to ?? null), intOr(count, -1)),
   },
   indent: { params: 'width first blank', run: (input, args) => indent(str(input), args) },
   truncate: {
@@ -140,7 +158,7 @@ export const TEXT: Filters = {
         boolOr(hyphens, true),
       ),
   },
-  wordcount: plain((text) => text.match(/\w+/gu)?.length ?? 0),
+  wordcount: plain((text) => text.match(/[\p{L}\p{N}_]+/gu)?.length ?? 0),
   center: {
     params: 'width',
     run: (input, [width]) => justify(str(input), [intOr(width, 80)], '^'),
@@ -185,7 +203,7 @@ export const TEXT: Filters = {
     run: (input, [mark, name], { engine }) => {
       const list = input instanceof Tuple || Array.isArray(input) ? input : [...asListText(input)]
       const items = name === undefined ? list : list.map(reader(name, engine))
-      return boundText(items.map((item) => str(item)).join(str(mark ?? '')))
+      return boundText(items.map((item) => str(item)).join(str(orElse(mark, ''))))
     },
   },
 }

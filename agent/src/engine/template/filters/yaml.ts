@@ -4,12 +4,13 @@ import { boundText } from '../../../shared/value/budget.ts'
 import { numeric, toNumber } from '../../../shared/value/number.ts'
 import { str, truth, typeError } from '../../../shared/value/python.ts'
 import type { Value } from '../../../shared/value/value.ts'
+import { asWritten } from '../../../shared/value/written-text.ts'
 import { dumpYaml } from '../../../shared/yaml/dump.ts'
 import { parseYaml } from '../../../shared/yaml/parse.ts'
 import { toValue } from '../../../shared/yaml/value.ts'
 import { Options } from '../runtime/options.ts'
 import type { Arg, Call, Filters } from '../runtime/plugin.ts'
-import { asText, boolOr } from './arguments.ts'
+import { boolOr } from './arguments.ts'
 
 const TEXT_FILE = 'text given to from_yaml'
 
@@ -21,6 +22,15 @@ function fromYaml(input: Value): Value {
   const [only] = documents
   if (documents.length > 1) throw typeError('the text holds several YAML documents')
   return only === undefined ? null : toValue(only, { templates: false })
+}
+
+function fromYamlAll(input: Value): Value {
+  if (input === null) return []
+  const text = asWritten(input)
+  if (typeof text !== 'string') return input
+  if (!/^[ \t]*[^\s#]/m.test(text)) return []
+  const documents = parseYaml(text, TEXT_FILE, undefined, 'ignore')
+  return documents.map((node) => toValue(node, { templates: false }))
 }
 
 /** Accepted only with a value that switches them off. */
@@ -98,12 +108,5 @@ export const YAML_FILTERS: Filters = {
     run: (input, [indent = 4], call) => toYaml('to_nice_yaml', input, indent, call, false),
   },
   from_yaml: { run: fromYaml },
-  from_yaml_all: {
-    run: (input) =>
-      input === null
-        ? []
-        : parseYaml(asText(input, 'what from_yaml_all reads'), TEXT_FILE, undefined, 'ignore').map(
-            (node) => toValue(node, { templates: false }),
-          ),
-  },
+  from_yaml_all: { run: fromYamlAll },
 }

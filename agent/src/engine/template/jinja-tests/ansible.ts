@@ -1,26 +1,30 @@
 // Tests that Ansible adds: on results of tasks, versions, patterns, lists and paths.
 import { ClusterError } from '../../../shared/errors.ts'
 import { asDict, dictGet, str, truth, typeError } from '../../../shared/value/python.ts'
-import { Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
+import { type Dict, Undefined, Unknown, type Value } from '../../../shared/value/value.ts'
 import { asList, boolOr, textOr } from '../filters/arguments.ts'
+import { urlsplit } from '../filters/encoding.ts'
 import type { Arg, Call, Test, Tests } from '../runtime/plugin.ts'
 import { isMatch } from '../runtime/regex.ts'
+import { wasSealed } from '../runtime/sealed.ts'
 import { includes } from '../runtime/sequence.ts'
 import { isIn } from './values.ts'
 import { compareVersions } from './version.ts'
 
-/** A field of a task's result; what is missing counts as false. */
-function field(result: Value, name: string): boolean | Unknown {
-  const dict = asDict(result)
-  if (dict === undefined) {
-    throw typeError(
-      `the test needs a task's result, got ${str(result).slice(0, 60)}`,
-      'register the task and test that name',
-    )
-  }
-  const value = dictGet(dict, name)
+function resultOf(value: Value): Dict {
+  const dict = asDict(value)
+  if (dict !== undefined) return dict
+  throw typeError(
+    `the test needs a task's result, got ${str(value).slice(0, 60)}`,
+    'register the task and test that name',
+  )
+}
+
+/** A field of a task's result, or `otherwise` if it has none. */
+function field(result: Value, name: string, otherwise = false): boolean | Unknown {
+  const value = dictGet(resultOf(result), name)
   if (value instanceof Unknown) return value
-  return value !== undefined && truth(value)
+  return value === undefined ? otherwise : truth(value)
 }
 
 const result = (run: (value: Value) => boolean | Unknown): Test => ({ run, passesUnknown: true })
@@ -53,7 +57,7 @@ const regexTest = (kind: string): Test => ({
 })
 
 const version: Test = {
-  params: 'version operator strict version_type',
+  params: 'version! operator strict version_type',
   run: (input, [other = '', operator, strict, type]) =>
     compareVersions(
       str(input),
@@ -94,9 +98,15 @@ function truthy(value: Value, [convert]: Arg[]): boolean {
   return known ? /^(?:y|yes|on|1|true|t)$/i.test(value) : truth(value)
 }
 
-function hasScheme(address: Value, schemes: Arg): boolean {
-  if (schemes === undefined || schemes === null) return true
-  return isIn(str(address).split(':')[0]?.toLowerCase() ?? '', schemes)
+/** As for Python's urlparse, any text is a URI unless its scheme must be one of `schemes`. */
+function isUri(address: Value, schemes: Arg = null): boolean {
+  if (typeof address !== 'string') return false
+  return !truth(schemes) || isIn(urlsplit(address, 'scheme'), schemes)
+}
+
+function isUrl(address: Value, schemes: Arg): boolean {
+  if (!isUri(address, schemes)) return false
+  return urlsplit(str(address), 'netloc') !== '' || isUri(address, ['file'])
 }
 
 const defined: Test = {
@@ -120,12 +130,10 @@ export const ANSIBLE_TESTS: Tests = {
   skip: skipped,
   reachable: result((value) => not(field(value, 'unreachable'))),
   unreachable: result((value) => field(value, 'unreachable')),
-  timedout: result((value) => {
-    const period = dictGet(asDict(value) ?? new Map(), 'timedout')
-    return period !== undefined && truth(period)
-  }),
-  started: result((value) => field(value, 'started')),
-  finished: result((value) => field(value, 'finished')),
+  timedout: result((value) => field(value, 'timedout')),
+  // A task without async has neither field, and is over.
+  started: result((value) => field(value, 'started', true)),
+  finished: result((value) => field(value, 'finished', true)),
   match: regexTest('match'),
   search: regexTest('search'),
   regex: regexTest('regex'),
@@ -136,24 +144,17 @@ export const ANSIBLE_TESTS: Tests = {
   superset,
   issuperset: superset,
   contains: {
-    params: 'value',
+    params: 'value!',
     run: (container, [value = null]) => isIn(value, container),
   },
   all: { run: (value) => asList(value).every((item) => truth(item)) },
   any: { run: (value) => asList(value).some((item) => truth(item)) },
   truthy: { params: 'convert_bool', run: truthy },
   falsy: { params: 'convert_bool', run: (value, args) => !truthy(value, args) },
-  vault_encrypted: { run: () => false },
-  uri: {
-    params: 'schemes',
-    run: (value, [schemes]) => /^[a-z][\w+.-]*:\S*$/i.test(str(value)) && hasScheme(value, schemes),
-  },
-  url: {
-    params: 'schemes',
-    run: (value, [schemes]) =>
-      /^(?:[a-z][\w+.-]*:\/\/[^/\s]+|file:)/i.test(str(value)) && hasScheme(value, schemes),
-  },
-  urn: { run: (value) => /^urn:[\w-]+:\S+$/i.test(str(value)) },
+  vault_encrypted: { run: wasSealed },
+  uri: { params: 'schemes', run: (value, [schemes]) => isUri(value, schemes) },
+  url: { params: 'schemes', run: (value, [schemes]) => isUrl(value, schemes) },
+  urn: { run: (value) => isUri(value, ['urn']) },
   abs: { run: (value) => str(value).startsWith('/') },
   is_abs: { run: (value) => str(value).startsWith('/') },
   directory: path('directory'),

@@ -39,8 +39,8 @@ const order = (check: (sign: number) => boolean, operator: string): Test => ({
   },
 })
 
-const equal: Test = { params: 'other', run: (value, [other = null]) => equals(value, other) }
-const differs: Test = { params: 'other', run: (value, [other = null]) => !equals(value, other) }
+const equal: Test = { params: 'other!', run: (value, [other = null]) => equals(value, other) }
+const differs: Test = { params: 'other!', run: (value, [other = null]) => !equals(value, other) }
 const greater = order((sign) => sign > 0, '>')
 const less = order((sign) => sign < 0, '<')
 const atLeast = order((sign) => sign >= 0, '>=')
@@ -72,7 +72,7 @@ export const VALUE_TESTS: Tests = {
   callable: about((value) => value instanceof Callable),
   escaped: about(() => false),
   sameas: {
-    params: 'other',
+    params: 'other!',
     acceptsUndefined: true,
     run: (value, [other]) => isSame(value, other),
   },

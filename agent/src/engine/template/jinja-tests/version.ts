@@ -35,6 +35,7 @@ export function compareVersions(
     const known = [...OPERATORS.keys()].join(', ')
     throw typeError(`invalid operator type (${operator}). must be one of ${known}`)
   }
+  if (strict !== null && type !== '') throw typeError('give either strict or version_type')
   if (a === '' || b === '') throw typeError('a version to compare is empty')
   const how = type === '' ? (strict !== null && boolOr(strict, false) ? 'strict' : 'loose') : type
   if (how === 'semver' || how === 'semantic') return check(compareSemantic(a, b))

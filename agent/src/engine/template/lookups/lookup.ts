@@ -13,13 +13,14 @@ import {
 import { Undefined, type Value } from '../../../shared/value/value.ts'
 import { warn } from '../../../shared/warnings.ts'
 import type { Runtime } from '../compile/runtime.ts'
-import { asList, boolOr } from '../filters/arguments.ts'
-import { product, subelements } from '../filters/sets.ts'
+import { asList, asText, boolOr } from '../filters/arguments.ts'
+import { product } from '../filters/sets.ts'
 import { tuple } from '../runtime/operators.ts'
 import { Options } from '../runtime/options.ts'
 import { isMatch } from '../runtime/regex.ts'
 import { deepUnknown } from '../runtime/unknown.ts'
 import { SEQUENCE_OPTIONS, sequence } from './sequence.ts'
+import { subelements } from './subelements.ts'
 
 type Plugin = (terms: Value[], options: Options, runtime: Runtime) => Value[]
 
@@ -45,10 +46,19 @@ function variables(terms: Value[], options: Options, runtime: Runtime): Value[] 
   })
 }
 
+function listsOf(name: string, terms: Value[]): Value[][] {
+  if (terms.length === 0) throw typeError(`the lookup ${name} needs at least one list`)
+  return terms.map((term) => asList(term))
+}
+
 function together(terms: Value[]): Value[] {
-  const lists = terms.map((term) => asList(term))
+  const lists = listsOf('together', terms)
   const length = Math.max(0, ...lists.map((list) => list.length))
-  return Array.from({ length }, (_, index) => lists.map((list) => list[index] ?? null))
+  return Array.from({ length }, (_, index) => spread(lists.map((list) => list[index] ?? null)))
+}
+
+function cartesian(name: string, terms: Value[]): Value[][] {
+  return product(listsOf(name, terms)).map((row) => spread(row as Value[]))
 }
 
 function entries(terms: Value[]): Value[] {
@@ -65,39 +75,11 @@ function entries(terms: Value[]): Value[] {
   })
 }
 
-function nested(terms: Value[]): Value[] {
-  const lists = terms.map((term) => asList(term))
-  return product(lists).map((row) => [...(row as Value[])])
-}
-
-function subelementPairs(terms: Value[], options: Options): Value[] {
-  const [list = [], path = '', flags = new Map<Value, Value>(), ...more] = terms
-  const dict = asDict(flags)
-  if (dict === undefined || more.length > 0) {
-    throw typeError('subelements takes a list, a key and optionally a dict with skip_missing')
-  }
-  const own = options.with([...dict].map(([name, value]) => [str(name), value] as const))
-  const skip = own.flag('skip_missing', false)
-  const keys = str(path).split('.')
-  return subelements(list, path, skip).map((pair) => {
-    const [item = null, element = null] = pair as Value[]
-    return [without(item, keys), element]
-  })
-}
-
-/** The item as Ansible's lookup leaves it: its list is not in it any more. */
-function without(item: Value, [key = '', ...rest]: readonly string[]): Value {
-  const dict = asDict(item)
-  if (dict === undefined) return item
-  if (rest.length === 0) return new Map([...dict].filter(([name]) => name !== key))
-  return new Map(
-    [...dict].map(([name, value]) => [name, name === key ? without(value, rest) : value]),
-  )
-}
-
 function varnames(terms: Value[], _options: Options, runtime: Runtime): Value[] {
   const names = [...(runtime.context.scope.names?.() ?? [])]
-  return spread(terms).flatMap((term) => names.filter((name) => isMatch(str(term), name)))
+  return spread(terms).flatMap((term) =>
+    names.filter((name) => isMatch(asText(term, 'a pattern'), name)),
+  )
 }
 
 const PLUGINS: Readonly<Record<string, Plugin>> = {
@@ -108,9 +90,10 @@ const PLUGINS: Readonly<Record<string, Plugin>> = {
   flattened: flat,
   indexed_items: (terms) => spread(terms).map((item, index) => tuple([index, item])),
   together,
-  nested,
-  cartesian: nested,
-  subelements: subelementPairs,
+  // Ansible flattens the rows of nested by two levels, and those of cartesian by one.
+  nested: (terms) => cartesian('nested', terms).map(spread),
+  cartesian: (terms) => cartesian('cartesian', terms),
+  subelements,
   sequence,
   varnames,
   random_choice: (terms, _options, runtime) => {

@@ -25,7 +25,7 @@ export interface Call {
 export type Arg = Value | undefined
 
 export interface Filter {
-  /** Names with spaces between; `*` takes further arguments, `**` further keywords. */
+  /** Names with spaces between: `name!` is required, `*` takes more arguments, `**` keywords. */
   readonly params?: string
   readonly run: (input: Value, args: Arg[], call: Call) => Value
   /** Whether Undefined may be given to it, as to `default`. */
@@ -50,6 +50,7 @@ export type Tests = Readonly<Record<string, Test>>
 
 interface Params {
   readonly names: string[]
+  readonly requiredCount: number
   readonly rest: boolean
   readonly keywords: boolean
 }
@@ -61,7 +62,12 @@ function readParams(text: string): Params {
   if (params === undefined) {
     const words = text.split(' ').filter((word) => word !== '')
     const names = words.filter((word) => !word.startsWith('*'))
-    params = { names, rest: words.includes('*'), keywords: words.includes('**') }
+    params = {
+      names: names.map((name) => name.replace('!', '')),
+      requiredCount: names.filter((name) => name.endsWith('!')).length,
+      rest: words.includes('*'),
+      keywords: words.includes('**'),
+    }
     known.set(text, params)
   }
   return params
@@ -91,6 +97,9 @@ export function bind(
     } else {
       bound[index] = value
     }
+  }
+  for (let index = 0; index < params.requiredCount; index += 1) {
+    if (bound[index] === undefined) throw typeError(`${what} needs '${params.names[index]}'`)
   }
   return { bound, rest, kwargs: others }
 }
