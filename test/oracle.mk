@@ -10,6 +10,7 @@ oracle: setup
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/template/oracle/generate.py)
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/inventory/generate.py)
 	@$(if $(WORDS),:,$(WITH_ORACLE) python3 test/engine/lookups/oracle/generate.py)
+	@$(if $(WORDS),:,$(WITH_ORACLE) $(CURDIR)/$(RUNTIME) test/engine/modules/oracle/trees/generate.ts)
 	@$(if $(WORDS),:,$(MAKE) --no-print-directory oracle-modules)
 
 # oracle-modules: record the results of modules, on a fresh node

@@ -13,6 +13,7 @@ import {
   type JobReport,
   type Module,
   type Outcome,
+  type TreeEntry,
   UnknownResult,
 } from '../../../agent/src/engine/modules/common/module.ts'
 import { findModule } from '../../../agent/src/engine/modules/index.ts'
@@ -253,6 +254,20 @@ function asTemplates(value: Value): Value {
   return typeof value === 'string' ? new Template(value, AT) : value
 }
 
+/** The entries of a folder that holds these files, given by name and content. */
+function treeOf(files: readonly (readonly [string, string])[]): TreeEntry[] {
+  const common = { uid: 0, gid: 0, modifyTime: 1000, target: undefined }
+  const folders = new Set(['', ...files.map(([name]) => name.replace(/\/?[^/]*$/, ''))])
+  const entries: TreeEntry[] = []
+  for (const name of folders) {
+    entries.push({ ...common, name, type: 'directory', mode: 0o755, sizeBytes: 0 })
+  }
+  for (const [name, text] of files) {
+    entries.push({ ...common, name, type: 'file', mode: 0o640, sizeBytes: Buffer.byteLength(text) })
+  }
+  return entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+}
+
 function makeController(source: CaseSource): Controller {
   const { vars, controller: files } = source
   const lookup = (name: string): Value => {
@@ -277,22 +292,11 @@ function makeController(source: CaseSource): Controller {
     isTrusted: () => true,
     readFile: (path) => Buffer.from(content(path), 'utf8'),
     readContent: (path) => Buffer.from(content(path), 'utf8'),
+    realPath: (path) => path,
     isFolder: (path) => below(path).length > 0,
     sizeOf: (path) => (files.has(path) ? Buffer.byteLength(content(path)) : undefined),
-    listTree: (path) => {
-      const common = { uid: 0, gid: 0, modifyTime: 1000, target: undefined }
-      const entries = below(path).map((file) => {
-        const sizeBytes = Buffer.byteLength(content(file))
-        return {
-          ...common,
-          name: file.slice(path.length + 1),
-          type: 'file',
-          mode: 0o640,
-          sizeBytes,
-        } as const
-      })
-      return [{ ...common, name: '', type: 'directory', mode: 0o755, sizeBytes: 0 }, ...entries]
-    },
+    listTree: (path) =>
+      treeOf(below(path).map((file) => [file.slice(path.length + 1), content(file)])),
     streamFile: () => Promise.reject(new Error('the files of golden cases are small')),
     fileMode: () => 0o750,
     listFiles: (path) => below(path).map((name) => name.slice(path.length + 1)),

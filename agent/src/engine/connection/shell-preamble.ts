@@ -13,7 +13,7 @@ cos_stat() {
   elif [ -e "$2" ]; then printf 'plain\\0\\0'; set -- -- "$2"
   elif [ -d "\${2%/*}/." ] && [ -x "\${2%/*}/." ]; then return 1
   else set -- -- "$2"; fi
-  LC_ALL=C stat -c '%f %u %g %s %X %Y %Z %i %h %d %U %G' "$@"
+  LC_ALL=C stat -c '%f %u %g %s %.9X %.9Y %.9Z %i %h %d %U %G' "$@"
 }
 read -r cos_line </proc/$$/stat && cos_line=\${cos_line##*) } && set -- $cos_line && echo "$4"`
 

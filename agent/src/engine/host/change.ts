@@ -34,6 +34,8 @@ export interface Change {
   readonly upload?: Buffer | LargeFile
   readonly limitMs?: number
   readonly effects: readonly Effect[]
+  /** Effects that only check mode lists, as a run would take long to. A plan compares the script. */
+  readonly predicted?: readonly Effect[]
   /** Lets check mode test whether the machine will accept the change. Absent if it always does. */
   readonly trial?: Trial
 }

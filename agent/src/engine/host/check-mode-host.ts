@@ -84,7 +84,9 @@ export class CheckModeHost implements Host {
       if (state.type !== 'link' || state.target === undefined) {
         return at === path ? state : { ...state, target: at }
       }
-      at = posix.resolve(dirname(at), state.target)
+      // `..` leads out of the real folder, which may be another than the written one.
+      const folder = dirname(state.target.includes('..') ? await this.#realPath(at) : at)
+      at = cleanPath(posix.isAbsolute(state.target) ? state.target : `${folder}/${state.target}`)
     }
     return null
   }
@@ -114,7 +116,8 @@ export class CheckModeHost implements Host {
   }
 
   async list(path: string): Promise<readonly string[] | Unknown> {
-    const folder = await this.#canonical(path)
+    // Resolving an entry's path follows the folder too, if that is a link.
+    const folder = dirname(await this.#canonical(`${path}/entry`))
     const entry = this.#state.files.get(folder)
     const below = entry?.isNew === true ? [] : await this.#base.list(folder)
     if (below instanceof Unknown) return below
@@ -216,7 +219,7 @@ export class CheckModeHost implements Host {
   }
 
   async apply(change: Change): Promise<Unknown> {
-    for (const effect of change.effects) {
+    for (const effect of [...change.effects, ...(change.predicted ?? [])]) {
       // A path may contain links, so record the effect under the real path.
       const isPath = effect.kind === 'file' || effect.kind === 'absent'
       this.#simulateEffect(isPath ? { ...effect, path: await this.#realPath(effect.path) } : effect)

@@ -27,6 +27,9 @@ export interface Ownership {
   readonly group: string | Unknown
 }
 
+/** Who makes an entry, with the group that it gets: in a set-group-id folder, the folder's. */
+export type Creator = Omit<Identity, 'gid' | 'group'> & Pick<Ownership, 'gid' | 'group'>
+
 /** A content that lies in a file of the host already, which the change takes away. */
 export interface HostContent {
   readonly path: string
@@ -45,7 +48,9 @@ export interface DesiredFile extends Ownership {
   readonly mode: number
   /** What stands there now. */
   readonly before: FileState | null
-  readonly identity: Identity
+  readonly identity: Creator
+  /** The ownership to use if the user may not give the new file that of the old one. */
+  readonly fallback?: Ownership | undefined
   /** Keeps the old file beside the new one; its name is printed. */
   readonly hasBackup?: boolean
   /** A command with %s, which must accept the new file before it is moved into place. */
@@ -67,7 +72,7 @@ export function writeFile(desired: DesiredFile): Change {
     `trap 'rm -f -- "$t"' EXIT; trap 'exit 143' HUP INT TERM`,
     ...(mayWriteInPlace ? ['set +C'] : []),
     ...contentLines(content),
-    ...ownershipLines('"$t"', desired, desired.identity),
+    ...newOwnerLines(desired),
     `chmod ${desired.mode.toString(8).padStart(5, '0')} "$t" || exit 1`,
   ]
   if (desired.validate !== undefined) lines.push(validateLine(desired.validate))
@@ -83,7 +88,9 @@ export function writeFile(desired: DesiredFile): Change {
   lines.push('trap - EXIT')
   if (isHostContent(content) && content.isKept !== true)
     lines.push(`rm -f -- ${pathWord(content.path)}`)
-  const state = newState('file', desired, sizeOf(content))
+  const isTakenOver = desired.uid !== desired.identity.uid && !mayWriteInPlace
+  const owned = isTakenOver ? { ...desired, ...desired.fallback } : desired
+  const state = newState('file', owned, sizeOf(content))
   return {
     summary: `write ${path}`,
     script: lines.join('\n'),
@@ -93,6 +100,17 @@ export function writeFile(desired: DesiredFile): Change {
       ? {}
       : { trial: validation(path, content, desired.validate) }),
   }
+}
+
+function newOwnerLines(desired: DesiredFile): string[] {
+  const chown = `chown -h ${ownerWord(desired)} "$t"`
+  const lines = ownershipLines('"$t"', desired, desired.identity)
+  if (lines.length > 0 && desired.fallback !== undefined) {
+    return [`${chown} 2>/dev/null || chown -h ${ownerWord(desired.fallback)} "$t" || exit 1`]
+  }
+  if (lines.length > 0 || desired.before === null) return lines
+  // A file that is replaced keeps its group, also in a set-group-id folder.
+  return [`[ ! -g ${pathWord(dirname(desired.path))} ] || ${chown} || exit 1`]
 }
 
 /** Overwrites the file through its inode, which is all that a bind mount permits. */
@@ -141,7 +159,7 @@ function contentLines(content: Content): string[] {
   return [`base64 -d > "$t" <<'COS_END' || exit 1\n${content.toString('base64')}\nCOS_END`]
 }
 
-export function ownershipLines(word: string, desired: Ownership, identity: Identity): string[] {
+export function ownershipLines(word: string, desired: Ownership, identity: Creator): string[] {
   if (desired.uid === identity.uid && desired.gid === identity.gid) return []
   return [`chown -h ${ownerWord(desired)} ${word} || exit 1`]
 }
@@ -185,7 +203,7 @@ function backupLine(path: string): string {
 export interface DesiredFolder extends Ownership {
   readonly path: string
   readonly mode: number
-  readonly identity: Identity
+  readonly identity: Creator
   /** Nobody asked for owner or mode: those of a folder that another makes meanwhile stay. */
   readonly isAsMade?: boolean
 }
@@ -193,16 +211,18 @@ export interface DesiredFolder extends Ownership {
 /** What another makes at the same moment is as good; a link there is not, it may lead anywhere. */
 export function makeFolder(desired: DesiredFolder): Change {
   const word = pathWord(desired.path)
-  const make = `mkdir -m 0700 -- ${word}`
+  const make = `mkdir -- ${word}`
   const orThere = `{ [ -d ${word} ] && [ ! -L ${word} ]; } || ${make} || exit 1`
   const attributes = [
     ...ownershipLines(word, desired, desired.identity),
     `chmod ${desired.mode.toString(8).padStart(5, '0')} -- ${word} || exit 1`,
   ]
-  const lines =
-    desired.isAsMade === true
-      ? [`if ${make} 2>/dev/null; then`, ...attributes, `else ${orThere}; fi`]
-      : [`${make} 2>/dev/null || ${orThere}`, ...attributes]
+  // Without chmod an inherited set-group-id bit survives, even if the user is not in that group.
+  const mask = desired.isAsMade === true ? ~desired.mode & 0o777 : 0o077
+  const lines = [
+    `umask ${mask.toString(8).padStart(3, '0')}; ${make} 2>/dev/null || ${orThere}`,
+    ...(desired.isAsMade === true ? [] : attributes),
+  ]
   return {
     summary: `create directory ${desired.path}`,
     script: lines.join('\n'),
@@ -253,7 +273,7 @@ export interface DesiredLink extends Ownership {
   readonly path: string
   readonly target: string
   readonly isHard: boolean
-  readonly identity: Identity
+  readonly identity: Creator
 }
 
 /** Makes a link beside the path and moves it into place. */
@@ -296,6 +316,12 @@ export function removePath(path: string, isFolder: boolean): Change {
     script: `rm ${isFolder ? '-rf' : '-f'} -- ${pathWord(path)} || exit 1`,
     effects: [{ kind: 'absent', path }],
   }
+}
+
+/** The state that a change of one path leaves. */
+export function stateAfter({ effects: [effect], summary }: Change): FileState {
+  if (effect?.kind !== 'file') throw new Error(`${summary} leaves no file`)
+  return effect.state
 }
 
 function newState(

@@ -15,7 +15,7 @@ export interface FileState {
   readonly owner: string | Unknown
   readonly group: string | Unknown
   readonly sizeBytes: number | Unknown
-  /** Seconds since 1970. */
+  /** Seconds since 1970, with a fraction. */
   readonly accessTime: number | Unknown
   readonly modifyTime: number | Unknown
   readonly changeTime: number | Unknown

@@ -53,8 +53,8 @@ export function parseStat(path: string, answer: ExecResult): FileState | null {
     mode: raw & 0o7777,
     uid,
     gid,
-    owner: fields[10] ?? '',
-    group: fields[11] ?? '',
+    owner: nameOr(fields[10] ?? '', uid),
+    group: nameOr(fields.slice(11).join(' '), gid),
     sizeBytes,
     accessTime,
     modifyTime,
@@ -64,6 +64,11 @@ export function parseStat(path: string, answer: ExecResult): FileState | null {
     device,
     target: kind === 'link' ? target : undefined,
   }
+}
+
+/** stat(1) prints UNKNOWN for an id that has no name. */
+function nameOr(name: string, id: number): string {
+  return name === 'UNKNOWN' ? String(id) : name
 }
 
 /** Reads `getent passwd`, `getent shadow` (or an empty line) and `id -Gn`, a line each. */

@@ -93,7 +93,11 @@ export class RealHost implements Host {
   }
 
   async checksum(path: string, algorithm: Algorithm): Promise<string | null> {
-    const answer = await this.ask(`LC_ALL=C ${algorithm}sum < ${pathWord(path)}`, CHECKSUM_LIMIT_MS)
+    const [word, sum] = [pathWord(path), `LC_ALL=C ${algorithm}sum`]
+    // Opening a pipe would block, and a device may never end: both count as empty.
+    const isSpecial = `[ -p ${word} ] || [ -c ${word} ] || [ -b ${word} ]`
+    const script = `if ${isSpecial}; then ${sum} < /dev/null; else ${sum} < ${word}; fi`
+    const answer = await this.ask(script, CHECKSUM_LIMIT_MS)
     if (answer.rc === 0) return answer.stdout.toString('latin1').split(' ')[0] ?? ''
     if (isAbsence(answer)) return null
     throw refusal(`cannot read ${path}`, answer)

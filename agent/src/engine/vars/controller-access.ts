@@ -53,6 +53,7 @@ export function makeController(options: ControllerOptions): Controller {
       (isKeptSealed === true ? sources.readSealed(path) : sources.readBytes(path)),
     sizeOf: (path) => (files.kind(path) === 'file' ? files.size(path) : undefined),
     listTree: (path, isFollowed) => listTree(files.real(path), '', isFollowed),
+    realPath: (path) => files.real(path),
     isFolder: (path) => files.kind(path) === 'folder',
     fileMode: (path) => files.mode(path) ?? 0o644,
     listFiles: (path) => listFiles(path, '', files),

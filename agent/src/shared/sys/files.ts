@@ -111,9 +111,14 @@ export function appendPrivate(path: string, text: string): void {
 
 /** Writes a file below a folder, whole; links among the folders between must not lead out of it. */
 export function writeBelow(root: string, name: string, content: Buffer): void {
-  const { path, temporary } = placeBelow(root, name)
-  writeFileSync(temporary, content, { mode: 0o644, flag: 'wx' })
-  renameSync(temporary, path)
+  const { path, temporary, file } = openBelow(root, name)
+  try {
+    writing(path, () => writeFileSync(file, content))
+    writing(path, () => renameSync(temporary, path))
+  } finally {
+    closeSync(file)
+    removeFile(temporary)
+  }
 }
 
 /** As `writeBelow`, for a content that `fill` delivers in chunks. */
@@ -122,23 +127,34 @@ export async function streamBelow(
   name: string,
   fill: (write: (chunk: Buffer) => void) => Promise<void>,
 ): Promise<void> {
-  const { path, temporary } = placeBelow(root, name)
-  const file = openSync(temporary, 'wx', 0o644)
+  const { path, temporary, file } = openBelow(root, name)
   try {
-    await fill((chunk) => {
-      try {
-        writeFileSync(file, chunk)
-      } catch (cause) {
-        throw new ClusterError('FILE_UNREADABLE', `cannot write ${path}: ${reasonOf(cause)}`, {
-          cause,
-        })
-      }
-    })
-    renameSync(temporary, path)
+    await fill((chunk) => writing(path, () => writeFileSync(file, chunk)))
+    writing(path, () => renameSync(temporary, path))
   } finally {
     closeSync(file)
     removeFile(temporary)
   }
+}
+
+function writing<T>(path: string, write: () => T): T {
+  try {
+    return write()
+  } catch (cause) {
+    if (cause instanceof ClusterError) throw cause
+    throw new ClusterError('FILE_UNREADABLE', `cannot write ${path}: ${reasonOf(cause)}`, { cause })
+  }
+}
+
+/** Opens the temporary file. It has the mode of the file that it replaces, which may be private. */
+function openBelow(root: string, name: string): { path: string; temporary: string; file: number } {
+  return writing(join(root, name), () => {
+    const { path, temporary } = placeBelow(root, name)
+    const mode = statIfThere(path)?.mode
+    const file = openSync(temporary, 'wx', mode === undefined ? 0o644 : 0o600)
+    if (mode !== undefined) fchmodSync(file, mode & 0o777)
+    return { path, temporary, file }
+  })
 }
 
 /** Hosts may write the same file at the same time. */

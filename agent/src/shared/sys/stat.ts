@@ -7,7 +7,7 @@ export interface Look {
   readonly uid: number
   readonly gid: number
   readonly sizeBytes: number
-  /** Whole seconds since 1970. */
+  /** Seconds since 1970, with a fraction. */
   readonly accessTime: number
   readonly modifyTime: number
   readonly changeTime: number
@@ -34,9 +34,9 @@ export function lookAt(path: string, isFollowed: boolean): Look | null | undefin
       uid: Number(state.uid),
       gid: Number(state.gid),
       sizeBytes: Number(state.size),
-      accessTime: Number(state.atimeNs / NS),
-      modifyTime: Number(state.mtimeNs / NS),
-      changeTime: Number(state.ctimeNs / NS),
+      accessTime: secondsOf(state.atimeNs),
+      modifyTime: secondsOf(state.mtimeNs),
+      changeTime: secondsOf(state.ctimeNs),
       inode: Number(state.ino),
       links: Number(state.nlink),
       device: Number(state.dev),
@@ -45,6 +45,11 @@ export function lookAt(path: string, isFollowed: boolean): Look | null | undefin
   } catch (error) {
     return isAbsence(error) ? null : undefined
   }
+}
+
+/** In two parts, as a number cannot hold the count of nanoseconds. */
+function secondsOf(timeNs: bigint): number {
+  return Number(timeNs / NS) + Number(timeNs % NS) / 1e9
 }
 
 /** The content of a file that is not long; null and undefined as above. */

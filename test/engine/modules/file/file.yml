@@ -38,10 +38,10 @@
   params: { path: /srv/a, state: directory, mode: "3775" }
   state: { files: { /srv/a: { type: directory } } }
   expect: { status: changed, after: { files: { /srv/a: { mode: "3775" } } } }
-- name: keeps the set-id bit of a folder when symbols do not name it
+- name: clears the set-id bit of a folder when an assignment does not name it
   params: { path: /srv/a, state: directory, mode: "g=rx" }
   state: { files: { /srv/a: { type: directory, mode: "2775" } } }
-  expect: { status: changed, after: { files: { /srv/a: { mode: "2755" } } } }
+  expect: { status: changed, after: { files: { /srv/a: { mode: "0755" } } } }
 - name: fails where a folder shall be and a file is
   params: { path: /srv/a, state: directory }
   state: { files: { /srv/a: { content: x } } }
@@ -193,7 +193,7 @@
       files: { /srv/a: { type: directory, mode: "0700", owner: ada }, /srv/a/x: { content: x } },
       users: { ada: {} },
     }
-  expect: { status: changed, script: [chown -hR ada, chmod -R 00700] }
+  expect: { status: changed, after: { files: { /srv/a/x: { owner: ada, mode: "0700" } } } }
 - name: leaves a folder whose content is as wanted
   params: { path: /srv/a, state: directory, recurse: true, mode: "0700" }
   state:

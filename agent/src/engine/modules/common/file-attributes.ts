@@ -1,7 +1,8 @@
 // Owner, group and mode, which every module that makes files takes.
 import { posix } from 'node:path'
 import { Unknown } from '../../../shared/value/value.ts'
-import type { DesiredAttributes, Ownership } from '../../host/file-changes.ts'
+import { pathWord } from '../../connection/quote.ts'
+import type { Creator, DesiredAttributes, Ownership } from '../../host/file-changes.ts'
 import type { FileState, Host, Identity } from '../../host/host.ts'
 import { type Diff, known } from './module.ts'
 import { mode, text } from './params.ts'
@@ -28,54 +29,76 @@ export class AttributeFailure extends Error {}
 
 /**
  * Permission bits from what a task says. `before` is what symbols start from; `isFolder` decides
- * about X. The symbols are those of chmod(1).
+ * about X. Symbols without a class, as in `+x`, leave out the bits of `umask`.
  */
-export function parseMode(desired: string | number, before: number, isFolder: boolean): number {
+export function parseMode(
+  desired: string | number,
+  before: number,
+  isFolder: boolean,
+  umask = 0,
+): number {
   if (typeof desired === 'number') return desired
   if (/^(0o)?[0-7]+$/.test(desired)) return Number.parseInt(desired.replace('0o', ''), 8)
   let bits = before
   for (const clause of desired.split(',')) {
     const [, who = '', actions = ''] = /^([ugoa]*)(.*)$/.exec(clause) ?? []
-    for (const [, operator, permissions = ''] of actions.matchAll(/([-+=])([ugo]|[rwxXst]*)/g)) {
-      bits = applySymbol({ bits, who: who === '' ? 'a' : who, operator, permissions, isFolder })
+    const classes = CLASSES.filter(({ name }) => /^$|a/.test(who) || who.includes(name))
+    for (const [, operator, letters = ''] of actions.matchAll(/([-+=])([ugo]|[rwxXst]*)/g)) {
+      for (const { shift, special, letter } of classes) {
+        const plain = (accessBits(letters, bits, isFolder) << shift) & ~(who === '' ? umask : 0)
+        const named = plain | (letters.includes(letter) ? special : 0)
+        // Unlike chmod(1), Ansible's `=` clears the set-id bits of a folder too.
+        if (operator === '=') bits &= ~((7 << shift) | special)
+        bits = operator === '-' ? bits & ~named : bits | named
+      }
     }
   }
   return bits
 }
 
-interface ModeSymbol {
-  readonly bits: number
-  readonly who: string
-  readonly operator: string | undefined
-  readonly permissions: string
-  readonly isFolder: boolean
+/** The classes of users, each with its special bit and the letter for that. */
+const CLASSES = [
+  { name: 'u', shift: 6, special: 0o4000, letter: 's' },
+  { name: 'g', shift: 3, special: 0o2000, letter: 's' },
+  { name: 'o', shift: 0, special: 0o1000, letter: 't' },
+] as const
+
+/** The three bits that letters such as `rwX`, or the name of a class, stand for. */
+function accessBits(letters: string, bits: number, isFolder: boolean): number {
+  const copied = CLASSES.find(({ name }) => name === letters)
+  if (copied !== undefined) return (bits >> copied.shift) & 7
+  const hasX = isFolder || (bits & 0o111) !== 0
+  const isExecutable = letters.includes('x') || (letters.includes('X') && hasX)
+  return (letters.includes('r') ? 4 : 0) | (letters.includes('w') ? 2 : 0) | (isExecutable ? 1 : 0)
 }
 
-function applySymbol(symbol: ModeSymbol): number {
-  const { who, operator, permissions, isFolder } = symbol
-  const everybody = who.includes('a')
-  const classes = (['u', 'g', 'o'] as const).filter((name) => everybody || who.includes(name))
-  const shifts = { u: 6, g: 3, o: 0 }
-  let wanted = 0
-  let cleared = 0
-  for (const name of classes) {
-    let three = 0
-    if (permissions.includes('r')) three |= 4
-    if (permissions.includes('w')) three |= 2
-    const hasX = isFolder || (symbol.bits & 0o111) !== 0
-    if (permissions.includes('x') || (permissions.includes('X') && hasX)) three |= 1
-    if (/^[ugo]$/.test(permissions)) three = (symbol.bits >> shifts[permissions as 'u']) & 7
-    wanted |= three << shifts[name]
-    cleared |= 7 << shifts[name]
-    if (permissions.includes('s') && name !== 'o') wanted |= name === 'u' ? 0o4000 : 0o2000
-    if (name !== 'o') cleared |= name === 'u' ? 0o4000 : 0o2000
+const SET_GROUP_ID = 0o2000
+
+/** The mode that is left of a file's when it gets that ownership: chown clears set-id bits. */
+export function modeAfterChown(state: FileState, ownership: Ownership): number {
+  const isSame = ownership.uid === state.uid && ownership.gid === state.gid
+  if (isSame || state.type === 'directory') return state.mode
+  // Without the group's execute bit, the set-group-id bit means something else and stays.
+  return state.mode & ~(0o4000 | ((state.mode & 0o010) === 0 ? 0 : SET_GROUP_ID))
+}
+
+/** Owner, group and mode of a new entry in the folder `parent`: the task's, else the defaults. */
+export async function newAttributes(
+  host: Host,
+  params: AttributeParams,
+  parent: FileState | null,
+  isFolder: boolean,
+): Promise<Ownership & { mode: number; identity: Creator }> {
+  const own = await host.identity()
+  const isShared = parent !== null && (parent.mode & SET_GROUP_ID) !== 0
+  const identity = isShared ? { ...own, gid: parent.gid, group: parent.group } : own
+  const inherited = isShared && isFolder ? SET_GROUP_ID : 0
+  const fresh = ((isFolder ? 0o777 : 0o666) & ~own.umask) | inherited
+  return {
+    ...(await wantedOwnership(host, params, null, identity)),
+    mode: parseMode(params.mode ?? fresh, fresh, isFolder, own.umask),
+    identity,
   }
-  if (permissions.includes('t')) wanted |= 0o1000
-  if (operator === '+') return symbol.bits | wanted
-  if (operator === '-') return symbol.bits & ~wanted
-  // A folder keeps its set-id bits unless they are named, as chmod(1) has it.
-  const kept = isFolder ? symbol.bits & cleared & 0o6000 : 0
-  return (symbol.bits & ~cleared) | kept | wanted
 }
 
 /** `0644` and `01777`, as Ansible's results print it. */
@@ -88,7 +111,7 @@ export async function wantedOwnership(
   host: Host,
   params: AttributeParams,
   before: Ownership | null,
-  identity: Identity,
+  identity: Creator,
 ): Promise<Ownership> {
   const owner = before === null ? undefined : { id: before.uid, name: before.owner }
   const team = before === null ? undefined : { id: before.gid, name: before.group }
@@ -145,9 +168,42 @@ export async function finalPath(host: Host, path: string): Promise<string> {
   for (let count = 0; count < LINKS_MAX; count += 1) {
     const state = known(await host.stat(at))
     if (state?.type !== 'link' || state.target === undefined) return at
-    at = posix.resolve(posix.dirname(at), state.target)
+    at = await targetPath(host, at, state.target)
   }
   return path
+}
+
+/** The path that a link with that target names. */
+export async function targetPath(host: Host, link: string, target: string): Promise<string> {
+  if (posix.isAbsolute(target)) return posix.resolve(target)
+  const folder = posix.dirname(link)
+  // `..` leads out of the real folder, which may be another than the written one.
+  const isPlain = posix.isAbsolute(folder) && !target.includes('..')
+  return posix.resolve(isPlain ? folder : await realPath(host, folder), target)
+}
+
+/** The absolute path with every link in it followed, as far as it exists. */
+export async function realPath(host: Host, path: string): Promise<string> {
+  const ask = async (name: string): Promise<string> => {
+    const answer = await host.ask(`readlink -m -- ${pathWord(name)}`)
+    return answer.rc === 0 ? answer.stdout.toString('utf8').replace(/\n$/, '') : name
+  }
+  if (!host.isOverlay) return ask(path)
+  const names = path.split('/')
+  let at = posix.isAbsolute(path) ? '/' : await ask('.')
+  for (let links = 0, name = names.shift(); name !== undefined; name = names.shift()) {
+    const next = posix.join(at, name)
+    const state = next === at ? null : await host.stat(next)
+    // A folder that is in doubt is taken for no link; what lies in it is in doubt too.
+    const target = state instanceof Unknown || state?.type !== 'link' ? undefined : state.target
+    if (target === undefined || links === LINKS_MAX) at = next
+    else {
+      links += 1
+      names.unshift(...target.split('/'))
+      if (posix.isAbsolute(target)) at = '/'
+    }
+  }
+  return at
 }
 
 export interface AttributePlan {
@@ -168,10 +224,6 @@ export async function planAttributes(
 ): Promise<AttributePlan> {
   const identity: Identity = { user: '', group: '', uid: 0, gid: 0, umask: 0, home: '' }
   const ownership = await wantedOwnership(host, params, state, identity)
-  const bits =
-    params.mode === undefined || params.mode === 'preserve' || state.type === 'link'
-      ? state.mode
-      : parseMode(params.mode, state.mode, state.type === 'directory')
   const before: Record<string, unknown> = {}
   const wanted: Record<string, unknown> = {}
   const compare = (key: string, now: unknown, desired: unknown): boolean => {
@@ -180,8 +232,14 @@ export async function planAttributes(
     wanted[key] = desired
     return true
   }
+  const { owner, group, mode = 'preserve' } = params
+  const left = modeAfterChown(state, ownership)
+  const umask = /(^|,)[-+=]/.test(String(mode)) ? (await host.identity()).umask : 0
+  const bits =
+    mode === 'preserve' || state.type === 'link'
+      ? left
+      : parseMode(mode, left, state.type === 'directory', umask)
   const isModeOff = compare('mode', modeText(state.mode), modeText(bits))
-  const { owner, group } = params
   // A name that stands there already is right, even where its number is not known yet.
   const isOwnerOff =
     owner !== undefined && owner !== state.owner && compare('owner', state.uid, ownership.uid)
@@ -194,7 +252,7 @@ export async function planAttributes(
           path,
           before: state,
           isFollowed,
-          mode: isModeOff || isOwnerOff ? bits : undefined,
+          mode: isModeOff || bits !== left ? bits : undefined,
           ownership: isOwnerOff || isGroupOff ? ownership : undefined,
         }
       : undefined,
@@ -217,13 +275,18 @@ export function attributeFields(state: FileState): Record<string, unknown> {
   }
 }
 
-/** A diff of attributes, as `key: value` lines. */
+/** A diff of attributes: `key: value` lines, and the fields that they were made of. */
+export interface AttributeDiff extends Diff {
+  readonly fields: Readonly<Record<'before' | 'after', Record<string, unknown>>>
+}
+
 export function attributeDiff(
   path: string,
   before: Record<string, unknown>,
   after: Record<string, unknown>,
-): Diff {
+): AttributeDiff {
   return {
+    fields: { before, after },
     before: lines(before),
     after: lines(after),
     beforeHeader: path,

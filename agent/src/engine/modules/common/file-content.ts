@@ -6,7 +6,13 @@ import { LARGE_FILE_BYTES } from '../../../shared/sys/large-files.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import type { Change } from '../../host/change.ts'
 import { CheckModeHost } from '../../host/check-mode-host.ts'
-import { type Content, makeFolder, setAttributes, writeFile } from '../../host/file-changes.ts'
+import {
+  type Content,
+  makeFolder,
+  setAttributes,
+  stateAfter,
+  writeFile,
+} from '../../host/file-changes.ts'
 import type { FileState, Host } from '../../host/host.ts'
 import {
   type AttributeParams,
@@ -14,6 +20,8 @@ import {
   attributeDiff,
   attributeFields,
   finalPath,
+  modeAfterChown,
+  newAttributes,
   parseMode,
   planAttributes,
   wantedOwnership,
@@ -27,6 +35,10 @@ export interface DesiredContent extends AttributeParams {
   readonly validate: string | undefined
   /** If the path is a link, write to its target. */
   readonly isFollowed: boolean
+  /** A link that is not followed gives way to a file, even if its target has the content. */
+  readonly isLinkReplaced?: boolean
+  /** Takes the place of owner, group and mode if the file is written. */
+  readonly written?: AttributeParams | undefined
   /** Where the content came from, for the diff. */
   readonly source: string
   /** False leaves a file that is there as it is, whatever it holds. */
@@ -53,7 +65,7 @@ export async function planContent(
   desired: DesiredContent,
 ): Promise<ContentPlan> {
   const { host } = context
-  const [self, digest, identity] = await Promise.all([
+  const [self, digest] = await Promise.all([
     host.stat(desired.path),
     host.checksum(desired.path, 'sha1'),
     host.identity(),
@@ -64,32 +76,33 @@ export async function planContent(
   const path = isLink && desired.isFollowed ? await finalPath(host, desired.path) : desired.path
   const wanted = digestOf(desired.content, 'sha1')
   if (state !== null && state.type === 'file') {
-    if (!desired.isForced || isSameContent(wanted, digest)) {
+    const isReplaced = isLink && !desired.isFollowed && desired.isLinkReplaced === true
+    if (!desired.isForced || (!isReplaced && isSameContent(wanted, digest))) {
       return keepContent(context, desired, state, wanted)
     }
   }
-  const refusal = await refusalOf(host, desired, state)
-  if (refusal !== undefined) return refusal
+  const refusal = refusalOf(desired, state)
+  if (refusal !== undefined) return refused(desired, state, refusal)
   const before = isLink && !desired.isFollowed ? null : state
-  const ownership = await wantedOwnership(host, desired, before, identity)
-  const fresh = before?.mode ?? 0o666 & ~identity.umask
-  const bits = desired.mode === undefined ? fresh : parseMode(desired.mode, fresh, false)
+  const parent =
+    before === null ? known(await host.stat(dirname(path), { follow: true })) : undefined
+  if (parent === null || (parent !== undefined && parent.type !== 'directory')) {
+    return refused(desired, state, `Destination directory ${dirname(path)} does not exist`)
+  }
   const write = writeFile({
-    ...ownership,
+    ...(before === null
+      ? await newAttributes(host, desired.written ?? desired, parent ?? null, false)
+      : await keptAttributes(host, desired.written ?? desired, before)),
     path,
     content: desired.content,
-    mode: bits,
     before: state,
-    identity,
     hasBackup: desired.hasBackup,
     validate: desired.validate,
     mayWriteInPlace: context.mayWriteInPlace === true && before !== null,
   })
-  const effect = write.effects[0]
-  if (effect?.kind !== 'file') throw new Error('writeFile has a file effect')
   return {
     changes: [write],
-    after: effect.state,
+    after: stateAfter(write),
     diffs: context.isDiff ? [await contentDiff(host, desired, state)] : [],
     isContentChanged: true,
     ...(host.isOverlay && desired.hasBackup && state !== null
@@ -124,20 +137,25 @@ async function keepContent(
   }
 }
 
-async function refusalOf(
-  host: Host,
-  desired: DesiredContent,
-  state: FileState | null,
-): Promise<ContentPlan | undefined> {
+function refusalOf(desired: DesiredContent, state: FileState | null): string | undefined {
   if (desired.validate !== undefined && !desired.validate.includes('%s')) {
-    return refused(desired, state, `validate must contain %s: ${desired.validate}`)
+    return `validate must contain %s: ${desired.validate}`
   }
-  if (state?.type === 'directory') return refused(desired, state, `${desired.path} is a directory`)
-  if (state !== null) return undefined
-  const parent = known(await host.stat(dirname(desired.path), { follow: true }))
-  if (parent === null)
-    return refused(desired, state, `Destination directory ${dirname(desired.path)} does not exist`)
-  return undefined
+  return state?.type === 'directory' ? `${desired.path} is a directory` : undefined
+}
+
+/** The attributes of a file that replaces another: the task's, else the old file's. */
+async function keptAttributes(host: Host, params: AttributeParams, before: FileState) {
+  const identity = await host.identity()
+  const ownership = await wantedOwnership(host, params, before, identity)
+  const left = modeAfterChown(before, ownership)
+  return {
+    ...ownership,
+    mode: parseMode(params.mode ?? left, left, false, identity.umask),
+    identity,
+    // Only root may give a file away.
+    fallback: identity.uid === 0 ? undefined : await wantedOwnership(host, params, null, identity),
+  }
 }
 
 function refused(desired: DesiredContent, state: FileState | null, failure: string): ContentPlan {
@@ -183,6 +201,23 @@ export function digestOf(
   return createHash(algorithm).update(content).digest('hex')
 }
 
+/**
+ * Plans a file as copy and template do. Without `force` not even its attributes are changed. A link
+ * is replaced, unless it is followed and leads somewhere.
+ */
+export async function planCopy(context: ModuleContext, given: DesiredContent): Promise<Outcome> {
+  const { host } = context
+  const { path, source } = given
+  const isLook = given.isFollowed || !given.isForced
+  const state = isLook ? known(await host.stat(path, { follow: given.isFollowed })) : null
+  if (state !== null && !given.isForced) {
+    const checksum = digestOf(given.content, 'sha1')
+    return { result: { dest: path, path, src: source, checksum, ...attributeFields(state) } }
+  }
+  const desired = { ...given, isFollowed: given.isFollowed && state !== null, isLinkReplaced: true }
+  return contentOutcome(desired, await planContent(context, desired))
+}
+
 /** The outcome of a module that makes one file. */
 export function contentOutcome(
   desired: DesiredContent,
@@ -205,7 +240,7 @@ export function contentOutcome(
     diffs: plan.diffs,
     result: { ...common, md5sum: md5, src: desired.source, ...kept, ...extra },
     finish: (ran) => {
-      const backup = ran[0]?.stdout.toString('utf8') ?? ''
+      const backup = ran.at(-1)?.stdout.toString('utf8') ?? ''
       return { result: desired.hasBackup && backup !== '' ? { backup_file: backup } : {} }
     },
   }
@@ -219,20 +254,23 @@ export async function planParents(
 ): Promise<{ changes: Change[]; failure?: string }> {
   const { host } = context
   const missing: string[] = []
-  for (let at = folder; at !== dirname(at); at = dirname(at)) {
-    const state = known(await host.stat(at, { follow: true }))
-    if (state?.type === 'directory') break
-    if (state !== null) return { changes: [], failure: `${at} is not a directory` }
-    missing.unshift(at)
+  let parent: FileState | null = null
+  for (let at = folder; parent === null && at !== dirname(at); at = dirname(at)) {
+    const own = known(await host.stat(at))
+    parent = own?.type === 'link' ? known(await host.stat(at, { follow: true })) : own
+    if (own === null) missing.unshift(at)
+    else if (parent?.type !== 'directory') {
+      return { changes: [], failure: `${at} is not a directory` }
+    }
   }
-  const identity = await host.identity()
-  const ownership = await wantedOwnership(host, params, null, identity)
-  const fresh = 0o777 & ~identity.umask
-  const bits = params.mode === undefined ? fresh : parseMode(params.mode, fresh, true)
-  const isAsMade = !asksAttributes(params)
-  const make = (path: string): Change =>
-    makeFolder({ ...ownership, path, mode: bits, identity, isAsMade })
-  return { changes: missing.map(make) }
+  const changes: Change[] = []
+  for (const path of missing) {
+    const attributes = await newAttributes(host, params, parent, true)
+    const make = makeFolder({ ...attributes, path, isAsMade: !asksAttributes(params) })
+    changes.push(make)
+    parent = stateAfter(make)
+  }
+  return { changes }
 }
 
 /** Plans a file and, where wanted, the folders above it that are missing. */

@@ -72,6 +72,8 @@ export interface Controller {
   sizeOf(path: string): number | undefined
   /** The path itself, under the name '', and all below it; a folder comes before its entries. */
   listTree(path: string, isFollowed: boolean): readonly TreeEntry[]
+  /** The path of an existing file with every link followed. */
+  realPath(path: string): string
   /** Permission bits of a controller's file. */
   fileMode(path: string): number
   /** Files below a folder, as paths relative to it, sorted. */

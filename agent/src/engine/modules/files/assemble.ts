@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import * as z from 'zod'
-import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
+import { isMatch } from '../../template/runtime/regex.ts'
 import { attributeParams } from '../common/file-attributes.ts'
 import { contentOutcome, planContent } from '../common/file-content.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
@@ -64,7 +64,7 @@ export const assemble = defineModule({
 
 function isWanted({ regexp, ignore_hidden: isHidden }: Params, name: string): boolean {
   if (isHidden && name.startsWith('.')) return false
-  return regexp === undefined || matchAll(compileRegex(regexp), name, 1).length > 0
+  return regexp === undefined || isMatch(regexp, name)
 }
 
 async function ofHost(params: Params, { host }: ModuleContext): Promise<Buffer[] | string> {
@@ -105,8 +105,21 @@ function join(fragments: readonly Buffer[], delimiter: string | undefined): Buff
   return Buffer.concat(parts)
 }
 
-const LETTERS: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '\\': '\\' }
+const LETTERS: Readonly<Record<string, string>> = {
+  n: '\n',
+  t: '\t',
+  r: '\r',
+  f: '\f',
+  '\\': '\\',
+  "'": "'",
+  '"': '"',
+}
 
 function unescaped(delimiter: string): string {
-  return delimiter.replaceAll(/\\([ntr\\])/g, (_, letter: string) => LETTERS[letter] ?? letter)
+  const escape = /\\(?:([0-7]{1,3})|(x[\da-fA-F]{2}|u[\da-fA-F]{4})|.)/g
+  return delimiter.replaceAll(escape, (whole, octal?: string, hex?: string) => {
+    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8))
+    if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex.slice(1), 16))
+    return LETTERS[whole.slice(1)] ?? whole
+  })
 }

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path'
 import * as z from 'zod'
+import { ClusterError } from '../../../shared/errors.ts'
 import { str } from '../../../shared/value/python.ts'
 import type { FileState } from '../../host/host.ts'
 import { planDownload } from '../common/download-file.ts'
@@ -14,7 +15,7 @@ const schema = z.object({
     'folder on the controller; the file is saved as DEST/HOST/PATH, unless flat is set',
   ),
   flat: bool().default(false).describe('dest is the file itself, or with a slash its folder'),
-  fail_on_missing: bool().default(true).describe('fail if the file does not exist'),
+  fail_on_missing: bool().default(true).describe('fail if the file is missing or may not be read'),
   validate_checksum: bool().default(true).describe('ignored; an incomplete transfer always fails'),
 })
 
@@ -37,31 +38,44 @@ export const fetch = defineModule({
     dest: logs`,
   notes: ['The file is always saved inside dest, whatever its path on the host.'],
   probe: async (params, context): Promise<Outcome> => {
-    const { host } = context
-    const state = known(await host.stat(params.src, { follow: true }))
-    const refused = refuse(params, state?.type)
-    if (refused !== undefined) return refused
-    const download = await planDownload(
-      context,
-      params.src,
-      state as FileState,
-      place(params, context),
-    )
-    const { dest, digests } = download
-    const fields = (of: typeof digests) => ({ checksum: of?.sha1, dest, md5sum: of?.md5 })
-    if (!download.isChanged) return { result: { ...fields(digests), file: params.src } }
-    const written = (of: typeof digests) => ({
-      ...fields(of),
-      remote_checksum: of?.sha1,
-      remote_md5sum: null,
-    })
-    return {
-      isChanged: true,
-      result: written(digests),
-      finish: async () => ({ result: written(await download.run()) }),
+    try {
+      return await plan(params, context)
+    } catch (error) {
+      const isUnreadable = error instanceof ClusterError && error.code === 'HOST_STATE'
+      if (!isUnreadable || params.fail_on_missing) throw error
+      return { result: { msg: `${error.message}, not transferring, ignored`, file: params.src } }
     }
   },
 })
+
+async function plan(params: Params, context: ModuleContext): Promise<Outcome> {
+  const { host, controller } = context
+  const state = known(await host.stat(params.src, { follow: true }))
+  const refused = refuse(params, state?.type)
+  if (refused !== undefined) return refused
+  const { folder, name } = place(params, context)
+  const file = controller.outputPath(folder, name)
+  if (controller.isFolder(file)) {
+    return { failure: `dest is an existing directory: ${file}`, result: { file: params.src } }
+  }
+  for (let at = posix.dirname(file); at !== posix.dirname(at); at = posix.dirname(at)) {
+    if (controller.sizeOf(at) !== undefined) return { failure: `${at} is not a directory` }
+  }
+  const download = await planDownload(context, params.src, state as FileState, { folder, name })
+  const { dest, digests } = download
+  const fields = (of: typeof digests) => ({ checksum: of?.sha1, dest, md5sum: of?.md5 })
+  if (!download.isChanged) return { result: { ...fields(digests), file: params.src } }
+  const written = (of: typeof digests) => ({
+    ...fields(of),
+    remote_checksum: of?.sha1,
+    remote_md5sum: null,
+  })
+  return {
+    isChanged: true,
+    result: written(digests),
+    finish: async () => ({ result: written(await download.run()) }),
+  }
+}
 
 function refuse(params: Params, type: string | undefined): Outcome | undefined {
   if (type === 'file') return undefined

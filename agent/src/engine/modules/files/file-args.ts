@@ -1,8 +1,8 @@
 // The arguments of the file module, and the types that its parts share.
 import * as z from 'zod'
 import type { FileState } from '../../host/host.ts'
-import { attributeParams } from '../common/file-attributes.ts'
-import type { ModuleContext } from '../common/module.ts'
+import { type AttributeDiff, attributeParams } from '../common/file-attributes.ts'
+import type { ModuleContext, Outcome } from '../common/module.ts'
 import { bool, choice, path, text } from '../common/params.ts'
 
 const TIME_FORMAT = '%Y%m%d%H%M.%S'
@@ -13,7 +13,9 @@ export const fileSchema = z.object({
     .optional()
     .describe('desired state; `file` only checks that it exists'),
   src: text().meta({ type: 'path' }).optional().describe('where a link points'),
-  recurse: bool().default(false).describe('set the attributes recursively'),
+  recurse: bool()
+    .default(false)
+    .describe('set attributes and times of everything below too; with follow, also behind links'),
   force: bool()
     .default(false)
     .describe('create the link even if a file is in its place or the target is missing'),
@@ -27,6 +29,10 @@ export const fileSchema = z.object({
 })
 
 export type FileParams = z.output<typeof fileSchema>
+
+export interface FileOutcome extends Outcome {
+  readonly diffs?: readonly AttributeDiff[]
+}
 
 export interface Situation {
   readonly params: FileParams

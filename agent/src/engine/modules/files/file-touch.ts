@@ -1,134 +1,139 @@
-// file: the times of a path, and files made by touching them.
+// file: the attributes and times of a path, and files made by touching them.
 
 import { dirname } from 'node:path'
-import { escapeRegExp } from '../../../shared/text/escape-regexp.ts'
+import { ClusterError } from '../../../shared/errors.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWord } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
-import { setAttributes, writeFile } from '../../host/file-changes.ts'
-import type { FileState } from '../../host/host.ts'
+import { setAttributes, stateAfter, writeFile } from '../../host/file-changes.ts'
+import type { FileState, Host } from '../../host/host.ts'
+import { strptime } from '../../template/time/strptime.ts'
 import {
   AttributeFailure,
   attributeDiff,
   attributeFields,
   finalPath,
-  parseMode,
+  newAttributes,
   planAttributes,
-  wantedOwnership,
 } from '../common/file-attributes.ts'
-import { known, type ModuleContext, type Outcome } from '../common/module.ts'
-import type { FileParams, Situation } from './file-args.ts'
+import { known } from '../common/module.ts'
+import type { FileOutcome, FileParams, Situation } from './file-args.ts'
 
-export async function planTouch(situation: Situation): Promise<Outcome> {
-  const { params, context, state } = situation
+export async function planTouch({ params, context, state }: Situation): Promise<FileOutcome> {
   const { host } = context
   const path = params.follow ? await finalPath(host, params.path) : params.path
   const target = params.follow ? known(await host.stat(path)) : state
-  const diffs = [
-    attributeDiff(
-      params.path,
-      { path: params.path, state: target === null ? 'absent' : target.type },
-      { path: params.path, state: 'touch' },
-    ),
-  ]
-  if (target === null) return planEmpty(situation, path, diffs)
-  const plan = await planAttributes(host, path, target, params, params.follow)
-  const attributes: Change[] = plan.desired === undefined ? [] : [setAttributes(plan.desired)]
-  const times = await planTimes(params, context, path, plan.after, 'now')
-  const changes = [...attributes, ...times]
-  return {
-    changes,
-    diffs: changes.length > 0 ? diffs : [],
-    result: { dest: params.path, ...attributeFields(plan.after) },
+  const diff = attributeDiff(
+    params.path,
+    { path: params.path, state: target === null ? 'absent' : target.type },
+    { path: params.path, state: 'touch' },
+  )
+  if (target !== null) {
+    const timed = {
+      ...params,
+      access_time: params.access_time ?? 'now',
+      modification_time: params.modification_time ?? 'now',
+    }
+    const { changes, after } = await planSettings(host, timed, path, target)
+    const diffs = changes.length > 0 ? [diff] : []
+    return { changes, diffs, result: { dest: params.path, ...attributeFields(after) } }
   }
-}
-
-async function planEmpty(
-  { params, context }: Situation,
-  path: string,
-  diffs: Outcome['diffs'],
-): Promise<Outcome> {
-  const { host } = context
   const parent = known(await host.stat(dirname(path), { follow: true }))
-  if (parent === null) {
+  if (parent?.type !== 'directory') {
     return { failure: `Error, could not touch target: no directory ${dirname(path)}` }
   }
-  const identity = await host.identity()
-  const ownership = await wantedOwnership(host, params, null, identity)
-  const fresh = 0o666 & ~identity.umask
-  const mode = params.mode === undefined ? fresh : parseMode(params.mode, fresh, false)
-  const desired = { ...ownership, path, content: Buffer.alloc(0), mode, before: null }
-  const write = writeFile({ ...desired, identity })
-  const effect = write.effects[0]
-  const after = effect?.kind === 'file' ? effect.state : undefined
-  const result = { dest: params.path, ...(after === undefined ? {} : attributeFields(after)) }
-  const times =
-    after !== undefined && [params.access_time, params.modification_time].some(isWritten)
-      ? await planTimes(params, context, path, after, 'preserve')
-      : []
-  return { changes: [write, ...times], ...(diffs === undefined ? {} : { diffs }), result }
+  const attributes = await newAttributes(host, params, parent, false)
+  const write = writeFile({ ...attributes, path, content: Buffer.alloc(0), before: null })
+  return {
+    changes: [write, ...(await planNewTimes(host, params, path, stateAfter(write)))],
+    diffs: [diff],
+    result: { dest: params.path, ...attributeFields(stateAfter(write)) },
+  }
 }
 
-/** Sets the times that are wanted and not there yet; `preset` is meant where none is given. */
-export async function planTimes(
+/** Owner, group, mode and times of a path that exists. A link itself is meant, not its target. */
+export async function planSettings(host: Host, params: FileParams, path: string, state: FileState) {
+  const plan = await planAttributes(host, path, state, params, state.type !== 'link')
+  const times = (await wantedTimes(host, params)).filter((time) => isOff(time, state))
+  const changes = [
+    ...(plan.desired === undefined ? [] : [setAttributes(plan.desired)]),
+    ...touch(host, path, plan.after, times),
+  ]
+  const before = Object.fromEntries(times.map(({ name, field }) => [name, state[field]]))
+  const after = Object.fromEntries(times.map(({ name, seconds }) => [name, seconds ?? 'now']))
+  const diff = attributeDiff(path, { ...plan.before, ...before }, { ...plan.wanted, ...after })
+  return { changes, diffs: changes.length > 0 ? [diff] : [], after: plan.after }
+}
+
+/** The times of a path that this task creates; `now` needs no further change. */
+export async function planNewTimes(
+  host: Host,
   params: FileParams,
-  context: ModuleContext,
   path: string,
   state: FileState,
-  preset: 'now' | 'preserve',
 ): Promise<Change[]> {
-  const { host } = context
-  const desiredTimes = [
-    ['-a', 'accessTime', params.access_time ?? preset, params.access_time_format],
-    ['-m', 'modifyTime', params.modification_time ?? preset, params.modification_time_format],
+  const times = (await wantedTimes(host, params)).filter(({ seconds }) => seconds !== undefined)
+  return touch(host, path, state, times)
+}
+
+export interface WantedTime {
+  readonly name: 'atime' | 'mtime'
+  readonly field: 'accessTime' | 'modifyTime'
+  /** The options of touch(1) that set it. */
+  readonly options: string
+  /** Since 1970; undefined is the moment of the change. */
+  readonly seconds: number | undefined
+}
+
+/** The times that the task does not preserve. A written one is in the host's time zone. */
+export async function wantedTimes(host: Host, params: FileParams): Promise<WantedTime[]> {
+  const given = [
+    ['atime', 'accessTime', '-a', params.access_time, params.access_time_format],
+    ['mtime', 'modifyTime', '-m', params.modification_time, params.modification_time_format],
   ] as const
-  const lines: string[] = []
-  let after = state
-  for (const [flag, field, desired, format] of desiredTimes) {
-    if (desired === 'preserve') continue
-    if (desired === 'now') {
-      lines.push(`touch -h ${flag} -- ${quoteWord(path)} || exit 1`)
-      after = { ...after, [field]: new Unknown('set when the change is made', host.name) }
-      continue
-    }
-    const time = readTime(desired, format)
-    const asked = await host.ask(`LC_ALL=C date -d ${quoteWord(time)} +%s`)
+  const times: WantedTime[] = []
+  for (const [name, field, flag, text = 'preserve', format] of given) {
+    if (text === 'now') times.push({ name, field, options: flag, seconds: undefined })
+    if (text === 'now' || text === 'preserve') continue
+    const time = quoteWord(readTime(text, format))
+    const asked = await host.ask(`LC_ALL=C date -d ${time} +%s`)
+    if (asked.rc !== 0) throw new AttributeFailure(`the host's time zone has no time ${text}`)
     const seconds = Number.parseInt(asked.stdout.toString('latin1'), 10)
-    if (state[field] === seconds) continue
-    lines.push(`touch -h ${flag} -d ${quoteWord(time)} -- ${quoteWord(path)} || exit 1`)
-    after = { ...after, [field]: seconds }
+    times.push({ name, field, options: `${flag} -d ${time}`, seconds })
   }
-  if (lines.length === 0) return []
-  const effects = [{ kind: 'file', path, state: after, content: undefined }] as const
+  return times
+}
+
+export function isOff({ field, seconds }: WantedTime, state: FileState): boolean {
+  return seconds === undefined || state[field] !== seconds
+}
+
+/** The commands that set the times, without the paths. */
+export function touchCommands(times: readonly WantedTime[]): string[] {
+  // Anyone who may write to a file can set both times to now, but only its owner can set one.
+  const isNow = times.length === 2 && times.every(({ seconds }) => seconds === undefined)
+  return isNow ? ['touch -h'] : times.map(({ options }) => `touch -h ${options}`)
+}
+
+export function withTimes(host: Host, state: FileState, times: readonly WantedTime[]): FileState {
+  const now = new Unknown('set when the change is made', host.name)
+  const fields = Object.fromEntries(times.map(({ field, seconds }) => [field, seconds ?? now]))
+  return { ...state, ...fields }
+}
+
+function touch(host: Host, path: string, state: FileState, times: readonly WantedTime[]): Change[] {
+  if (times.length === 0) return []
+  const lines = touchCommands(times).map((line) => `${line} -- ${quoteWord(path)} || exit 1`)
+  const effects = [{ kind: 'file', path, state: withTimes(host, state, times) }] as const
   return [{ summary: `touch ${path}`, script: lines.join('\n'), effects }]
 }
 
-/** Each directive of strptime that is known, and how its digits look. */
-const DIRECTIVES: Readonly<Record<string, string>> = {
-  Y: '(?<Y>\\d{4})',
-  m: '(?<m>\\d{1,2})',
-  d: '(?<d>\\d{1,2})',
-  H: '(?<H>\\d{1,2})',
-  M: '(?<M>\\d{1,2})',
-  S: '(?<S>\\d{1,2})',
-}
-
-/** A written time as date(1) reads it: `2020-01-02 03:04:05`, in the host's own time zone. */
+/** A written time as date(1) reads it: `2020-01-02 03:04:05`. */
 function readTime(text: string, format: string): string {
-  const source = escapeRegExp(format).replaceAll(
-    /%(.)/g,
-    (whole, letter: string) => DIRECTIVES[letter] ?? whole,
-  )
-  const found = new RegExp(`^${source}$`).exec(text)?.groups
-  if (found === undefined) {
-    throw new AttributeFailure(`the time ${text} is not written as ${format}`)
+  try {
+    return strptime(text, format).text.slice(0, 19)
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    throw new AttributeFailure(`the time ${text} is not written as ${format}: ${error.message}`)
   }
-  const part = (letter: string, preset: string): string =>
-    (found[letter] ?? preset).padStart(2, '0')
-  const day = `${part('Y', '1900')}-${part('m', '1')}-${part('d', '1')}`
-  return `${day} ${part('H', '0')}:${part('M', '0')}:${part('S', '0')}`
-}
-
-function isWritten(time: string | undefined): boolean {
-  return time !== undefined && time !== 'preserve' && time !== 'now'
 }

@@ -1,23 +1,15 @@
 // file: paths that are files, folders, links or nothing, with their attributes.
-import { dirname, posix } from 'node:path'
-import { quoteWord } from '../../connection/quote.ts'
-import type { Change, Effect } from '../../host/change.ts'
-import { makeFolder, removePath, setAttributes } from '../../host/file-changes.ts'
-import type { FileState, Host } from '../../host/host.ts'
-import {
-  asksAttributes,
-  attributeDiff,
-  attributeFields,
-  finalPath,
-  parseMode,
-  planAttributes,
-  wantedOwnership,
-} from '../common/file-attributes.ts'
+import { posix } from 'node:path'
+import { removePath, stateAfter } from '../../host/file-changes.ts'
+import type { FileState } from '../../host/host.ts'
+import { attributeDiff, attributeFields, finalPath } from '../common/file-attributes.ts'
 import { planParents } from '../common/file-content.ts'
-import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
-import { type FileParams, fileSchema, type Situation } from './file-args.ts'
+import { defineModule, known } from '../common/module.ts'
+import { entriesBelow } from '../common/walk.ts'
+import { type FileOutcome, type FileParams, fileSchema, type Situation } from './file-args.ts'
 import { planHardLink, planSymlink } from './file-link.ts'
-import { planTimes, planTouch } from './file-touch.ts'
+import { planRecursion } from './file-recurse.ts'
+import { planNewTimes, planSettings, planTouch } from './file-touch.ts'
 
 export const file = defineModule({
   name: 'file',
@@ -43,26 +35,38 @@ export const file = defineModule({
     mode: "0755"`,
   probe: async (params, context) => {
     const state = known(await context.host.stat(params.path))
-    const situation = { params, context, state }
-    const desired = params.state ?? implied(params, state)
-    const refused = refuse(params, desired)
-    if (refused !== undefined) return { failure: refused }
-    switch (desired) {
-      case 'absent':
-        return planAbsent(situation)
-      case 'directory':
-        return planDirectory(situation)
-      case 'touch':
-        return planTouch(situation)
-      case 'link':
-        return planSymlink(situation)
-      case 'hard':
-        return planHardLink(situation)
-      case 'file':
-        return planFile(situation)
-    }
+    const outcome = await planState({ params, context, state })
+    if (!context.isDiff || outcome.failure !== undefined) return outcome
+    const side = (name: 'before' | 'after') =>
+      Object.assign(
+        { path: params.path },
+        ...(outcome.diffs ?? []).map(({ fields }) => fields[name]),
+      )
+    const diff = { before: side('before'), after: side('after') }
+    return { ...outcome, result: { ...outcome.result, diff } }
   },
 })
+
+async function planState(situation: Situation): Promise<FileOutcome> {
+  const { params, state } = situation
+  const desired = params.state ?? implied(params, state)
+  const refused = refuse(params, desired)
+  if (refused !== undefined) return { failure: refused }
+  switch (desired) {
+    case 'absent':
+      return planAbsent(situation)
+    case 'directory':
+      return planDirectory(situation)
+    case 'touch':
+      return planTouch(situation)
+    case 'link':
+      return planSymlink(situation)
+    case 'hard':
+      return planHardLink(situation)
+    case 'file':
+      return planFile(situation)
+  }
+}
 
 function implied(params: FileParams, state: FileState | null): NonNullable<FileParams['state']> {
   if (state?.type === 'directory') return 'directory'
@@ -78,58 +82,54 @@ function refuse(params: FileParams, desired: FileParams['state']): string | unde
   return undefined
 }
 
-function planAbsent({ params, state }: Situation): Outcome {
-  const result = { path: params.path, state: 'absent' }
-  if (state === null) return { result }
-  const isFolder = state.type === 'directory'
-  return {
-    changes: [removePath(params.path, isFolder)],
-    result,
-    diffs: [
-      attributeDiff(
-        params.path,
-        { path: params.path, state: state.type },
-        { path: params.path, state: 'absent' },
-      ),
-    ],
-  }
+/** With a trailing slash, the programs of a host would take a link for the folder behind it. */
+function withoutSlash(path: string): string {
+  return path.replace(/(?<=.)\/+$/, '')
 }
 
-async function planDirectory({ params, context, state }: Situation): Promise<Outcome> {
+async function planAbsent({ params, context }: Situation): Promise<FileOutcome> {
+  const result = { path: params.path, state: 'absent' }
+  const path = withoutSlash(params.path)
+  const state = known(await context.host.stat(path))
+  if (state === null || (path !== params.path && state.type === 'file')) return { result }
+  const isFolder = state.type === 'directory'
+  const diff = attributeDiff(path, { path: params.path, state: state.type }, result)
+  const change = removePath(path, isFolder)
+  if (!isFolder || !context.isDiff) return { changes: [change], result, diffs: [diff] }
+  const below = await entriesBelow(context.host, path, { levels: undefined, isFollowed: false })
+  const named = (isWanted: boolean): string[] =>
+    below.filter((each) => (each.state.type === 'directory') === isWanted).map((each) => each.path)
+  const content = { directories: named(true), files: named(false) }
+  const fields = { ...diff.fields, before: { ...diff.fields.before, path_content: content } }
+  return { changes: [change], result, diffs: [{ ...diff, fields }] }
+}
+
+async function planDirectory(situation: Situation): Promise<FileOutcome> {
+  const { params, context, state } = situation
   const { host } = context
   const path = params.follow ? await finalPath(host, params.path) : params.path
   const target = params.follow ? known(await host.stat(path)) : state
-  if (target !== null && target.type !== 'directory') {
-    return { failure: `${path} already exists as a ${target.type}` }
-  }
-  if (target === null) return planNewDirectory(params, context)
-  const plan = await planAttributes(host, path, target, params, true)
-  const changes: Change[] = plan.desired === undefined ? [] : [setAttributes(plan.desired)]
-  changes.push(...(await planTimes(params, context, path, plan.after, 'preserve')))
-  if (params.recurse) changes.push(...(await planRecursion(params, context)))
+  if (target === null) return planNewDirectory(situation, withoutSlash(posix.normalize(path)))
+  if (target.type !== 'directory') return { failure: `${path} already exists as a ${target.type}` }
+  const { changes, diffs, after } = await planSettings(host, params, path, target)
   return {
-    changes,
-    result: { path, ...attributeFields(plan.after) },
-    diffs: changes.length > 0 ? [attributeDiff(params.path, plan.before, plan.wanted)] : [],
+    changes: params.recurse ? await planRecursion(host, params, path) : changes,
+    result: { path, ...attributeFields(after) },
+    diffs,
   }
 }
 
-async function planNewDirectory(params: FileParams, context: ModuleContext): Promise<Outcome> {
-  const { host } = context
-  const clean = posix.normalize(params.path).replace(/(?<=.)\/$/, '')
-  const above = await planParents(context, dirname(clean), params)
-  if (above.failure !== undefined) return { failure: above.failure }
-  const identity = await host.identity()
-  const ownership = await wantedOwnership(host, params, null, identity)
-  const fresh = 0o777 & ~identity.umask
-  const bits = params.mode === undefined ? fresh : parseMode(params.mode, fresh, true)
-  const isAsMade = !asksAttributes(params)
-  const make = makeFolder({ ...ownership, path: clean, mode: bits, identity, isAsMade })
-  const effect = make.effects[0]
-  const after = effect?.kind === 'file' ? attributeFields(effect.state) : {}
+async function planNewDirectory(
+  { params, context }: Situation,
+  path: string,
+): Promise<FileOutcome> {
+  const { changes, failure } = await planParents(context, path, params)
+  if (failure !== undefined) return { failure }
+  const make = changes.at(-1)
+  if (make === undefined) return { failure: `${params.path} leads through a missing folder` }
   return {
-    changes: [...above.changes, make],
-    result: { path: params.path, ...after },
+    changes: [...changes, ...(await planNewTimes(context.host, params, path, stateAfter(make)))],
+    result: { path: params.path, ...attributeFields(stateAfter(make)) },
     diffs: [
       attributeDiff(
         params.path,
@@ -140,80 +140,18 @@ async function planNewDirectory(params: FileParams, context: ModuleContext): Pro
   }
 }
 
-/** Everything below that differs, found by one question and set by one command. */
-async function planRecursion(params: FileParams, context: ModuleContext): Promise<Change[]> {
-  const { host } = context
-  const tests: string[] = []
-  const actions: string[] = []
-  if (params.owner !== undefined || params.group !== undefined) {
-    const owner = params.owner === undefined ? '' : quoteWord(params.owner)
-    const group = params.group === undefined ? '' : quoteWord(params.group)
-    if (owner !== '') tests.push(`! -user ${owner}`)
-    if (group !== '') tests.push(`! -group ${group}`)
-    actions.push(`chown -hR ${owner}${group === '' ? '' : `:${group}`}`)
-  }
-  if (params.mode !== undefined) {
-    const bits = typeof params.mode === 'number' ? params.mode.toString(8) : params.mode
-    tests.push(/^[0-7]+$/.test(bits) ? `! -type l ! -perm ${bits}` : '! -type l')
-    // Five digits clear the set-id bits of folders too; with fewer chmod keeps them.
-    actions.push(`chmod -R ${quoteWord(/^[0-7]+$/.test(bits) ? bits.padStart(5, '0') : bits)}`)
-  }
-  if (tests.length === 0) return []
-  const root = quoteWord(params.path)
-  // Only a walk sees what this run has planned; on a real machine one question is enough.
-  const effects = host.isOverlay ? await effectsBelow(params, host, params.path) : undefined
-  if (effects?.length === 0) return []
-  const condition = tests.map((test) => `\\( ${test} \\)`).join(' -o ')
-  if (effects === undefined) {
-    const search = `LC_ALL=C find ${root} -mindepth 1 \\( ${condition} \\) -print -quit`
-    if ((await host.ask(search)).stdout.length === 0) return []
-  }
-  return [
-    {
-      summary: `set attributes below ${params.path}`,
-      script: actions.map((action) => `${action} -- ${root} || exit 1`).join('\n'),
-      effects: effects ?? [],
-    },
-  ]
-}
-
-/** What becomes of everything below a folder that is not as wanted. */
-async function effectsBelow(params: FileParams, host: Host, folder: string): Promise<Effect[]> {
-  const effects: Effect[] = []
-  for (const name of known(await host.list(folder))) {
-    const path = posix.join(folder, name)
-    const state = known(await host.stat(path))
-    if (state === null) continue
-    const { desired } = await planAttributes(host, path, state, params, false)
-    if (desired !== undefined) effects.push(...setAttributes(desired).effects)
-    if (state.type === 'directory') effects.push(...(await effectsBelow(params, host, path)))
-  }
-  return effects
-}
-
-async function planFile({ params, context, state }: Situation): Promise<Outcome> {
+async function planFile({ params, context, state }: Situation): Promise<FileOutcome> {
   const { host } = context
   const path = params.follow ? await finalPath(host, params.path) : params.path
   const target = params.follow ? known(await host.stat(path)) : state
-  if (target === null) {
-    return {
-      failure: `file (${path}) is absent, cannot continue`,
-      result: { path, state: 'absent' },
-    }
+  // Devices, pipes and sockets count as files.
+  if (target === null || target.type === 'directory' || target.type === 'link') {
+    const type = target?.type ?? 'absent'
+    return { failure: `file (${path}) is ${type}, cannot continue`, result: { path, state: type } }
   }
-  if (target.type !== 'file') {
-    return {
-      failure: `file (${path}) is ${target.type}, cannot continue`,
-      result: { path, state: target.type },
-    }
-  }
-  const isHard = params.state === undefined && target.type === 'file' && target.links > 1
-  const plan = await planAttributes(host, path, target, params, params.follow)
-  const attributes = plan.desired === undefined ? [] : [setAttributes(plan.desired)]
-  return {
-    changes: [...attributes, ...(await planTimes(params, context, path, plan.after, 'preserve'))],
-    // A file with several names is reported as a hard link, as Ansible does.
-    result: { ...(isHard ? { dest: path } : { path }), ...attributeFields(plan.after) },
-    diffs: plan.desired === undefined ? [] : [attributeDiff(path, plan.before, plan.wanted)],
-  }
+  const isHard = params.state === undefined && target.links > 1
+  const { changes, diffs, after } = await planSettings(host, params, path, target)
+  // A file with several names is reported as a hard link, as Ansible does.
+  const result = { ...(isHard ? { dest: path } : { path }), ...attributeFields(after) }
+  return { changes, diffs, result }
 }

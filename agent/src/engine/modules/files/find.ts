@@ -6,13 +6,13 @@ import * as z from 'zod'
 import { decodeAs } from '../../../shared/text/codecs.ts'
 import { globPattern } from '../../../shared/value/glob.ts'
 import type { Host } from '../../host/host.ts'
-import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
+import { isMatch } from '../../template/runtime/regex.ts'
 import { parseMode } from '../common/file-attributes.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
 import { bool, choice, int, mode, paths, text, words } from '../common/params.ts'
 import { linesOf } from '../common/text-edit.ts'
 import { type Entry, entriesBelow } from '../common/walk.ts'
-import { statFields } from './stat.ts'
+import { ifReadable, statFields } from './stat.ts'
 
 const schema = z.object({
   paths: paths().describe('the folders to look in'),
@@ -80,36 +80,57 @@ export const find = defineModule({
     const refused = refuse(params)
     if (refused !== undefined) return { failure: refused }
     const now = params.age === undefined ? 0 : await timeOf(host)
-    const found: Record<string, unknown>[] = []
-    const skipped: Record<string, string> = {}
-    let examined = 0
-    for (const root of params.paths) {
-      const state = known(await host.stat(root, { follow: true }))
-      if (state?.type !== 'directory') {
-        skipped[root] = `'${root}' is not a directory`
-        continue
-      }
-      const levels = params.recurse ? params.depth || undefined : 1
-      // Examine one level more than is returned, to match ansible-core's count.
-      const most = params.recurse && levels !== undefined ? levels + 1 : levels
-      const entries = await entriesBelow(host, root, { levels: most, isFollowed: params.follow })
-      examined += entries.length
-      const near = entries.filter(({ level }) => levels === undefined || level <= levels)
-      for (const entry of near) {
-        if (params.limit !== undefined && found.length >= params.limit) break
-        if (!fits(params, entry, now) || !(await holds(params, host, entry))) continue
-        found.push(await fieldsOf(params, host, entry))
-      }
-    }
-    const isWhole = Object.keys(skipped).length === 0
-    const msg = isWhole
-      ? 'All paths examined'
-      : 'Not all paths examined, check warnings for details'
-    return {
-      result: { files: found, matched: found.length, examined, skipped_paths: skipped, msg },
-    }
+    const search: Search = { params, host, now, found: [], skipped: {}, warnings: [], examined: 0 }
+    for (const root of params.paths) await searchBelow(search, root)
+    const { found, skipped, warnings, examined } = search
+    const msg =
+      warnings.length === 0
+        ? 'All paths examined'
+        : 'Not all paths examined, check warnings for details'
+    const result = { files: found, matched: found.length, examined, skipped_paths: skipped, msg }
+    return { result: warnings.length === 0 ? result : { ...result, warnings } }
   },
 })
+
+interface Search {
+  readonly params: Params
+  readonly host: Host
+  readonly now: number
+  readonly found: Record<string, unknown>[]
+  /** Reasons by path. */
+  readonly skipped: Record<string, string>
+  readonly warnings: string[]
+  examined: number
+}
+
+async function searchBelow(search: Search, root: string): Promise<void> {
+  const { params, host, found, skipped } = search
+  const skip = (why: string): void => {
+    skipped[root] = why
+    search.warnings.push(`Skipped '${root}': ${why}`)
+  }
+  const state = known(await host.stat(root, { follow: true }))
+  if (state?.type !== 'directory') return skip(`'${root}' is not a directory`)
+  const levels = params.recurse ? params.depth || undefined : 1
+  const entries = await entriesBelow(host, root, {
+    // Examine one level more than is returned, to match ansible-core's count.
+    levels: params.recurse && levels !== undefined ? levels + 1 : levels,
+    isFollowed: params.follow,
+    onUnreadable: (folder) => {
+      skipped[folder] = `[Errno 13] Permission denied: '${folder}'`
+    },
+  })
+  search.examined += entries.length
+  for (const entry of entries.filter(({ level }) => levels === undefined || level <= levels)) {
+    if (params.limit !== undefined && found.length >= params.limit) break
+    if (!fits(params, entry, search.now)) continue
+    const text = await textOf(params, host, entry)
+    // Bytes that the encoding does not have are decoded as lone surrogates.
+    if (params.encoding !== undefined && text?.isWellFormed() === false) {
+      skip(`${entry.path} is not encoded in ${params.encoding}`)
+    } else if (holds(params, text)) found.push(await fieldsOf(params, host, entry))
+  }
+}
 
 function refuse(params: Params): string | undefined {
   if (params.age !== undefined && secondsOf(params.age) === undefined) {
@@ -166,27 +187,28 @@ function fits(params: Params, { path, state }: Entry, now: number): boolean {
 
 function isNamed({ patterns, excludes, use_regex: isRegex }: Params, name: string): boolean {
   const matches = (pattern: string): boolean =>
-    isRegex
-      ? matchAll(compileRegex(pattern), name, 1)[0]?.index === 0
-      : globPattern(pattern).test(name)
+    isRegex ? isMatch(pattern, name, { anchor: 'start' }) : globPattern(pattern).test(name)
   return (patterns.length === 0 || patterns.some(matches)) && !excludes.some(matches)
 }
 
-/** Whether the content fits; only files have one. */
-async function holds(params: Params, host: Host, { path, state }: Entry): Promise<boolean> {
-  if (params.contains === undefined || params.file_type !== 'file') return true
-  if (state.type !== 'file') return false
-  const bytes = known(await host.read(path)) ?? Buffer.alloc(0)
-  const decoded =
-    params.encoding === undefined ? bytes.toString('utf8') : decodeAs(bytes, params.encoding)
-  const content = decoded.replaceAll(/\r\n?/g, '\n')
-  const regex = compileRegex(params.contains)
-  if (params.read_whole_file) return matchAll(regex, content, 1).length > 0
-  return linesOf(content).some((line) => matchAll(regex, line, 1)[0]?.index === 0)
+/** The content, if the task searches it; undefined also for a file that may not be read. */
+async function textOf(params: Params, host: Host, { path }: Entry): Promise<string | undefined> {
+  if (params.contains === undefined || params.file_type !== 'file') return undefined
+  const bytes = known(await ifReadable(host.read(path)))
+  if (bytes === null) return undefined
+  return decodeAs(bytes, params.encoding ?? 'utf-8').replaceAll(/\r\n?/g, '\n')
+}
+
+function holds({ contains, ...params }: Params, text: string | undefined): boolean {
+  if (contains === undefined || params.file_type !== 'file') return true
+  if (text === undefined) return false
+  if (params.read_whole_file) return isMatch(contains, text)
+  return linesOf(text).some((line) => isMatch(contains, line, { anchor: 'start' }))
 }
 
 async function fieldsOf(params: Params, host: Host, { path, state }: Entry) {
-  const { exists: _, ...fields } = statFields(posix.normalize(path), state)
+  const { exists: _, ...named } = statFields(posix.normalize(path), state)
+  const fields = { pw_name: '', gr_name: '', ...named }
   if (!params.get_checksum || state.type !== 'file') return fields
-  return { ...fields, checksum: await host.checksum(path, params.checksum_algorithm) }
+  return { ...fields, checksum: await ifReadable(host.checksum(path, params.checksum_algorithm)) }
 }

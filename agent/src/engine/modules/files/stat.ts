@@ -1,10 +1,10 @@
 // stat: what stands at a path.
-import { posix } from 'node:path'
 import * as z from 'zod'
 import { ClusterError } from '../../../shared/errors.ts'
-import { Unknown } from '../../../shared/value/value.ts'
-import type { Algorithm, FileState, Host } from '../../host/host.ts'
-import { defineModule, known } from '../common/module.ts'
+import { float, Unknown } from '../../../shared/value/value.ts'
+import type { FileState, Host } from '../../host/host.ts'
+import { realPath } from '../common/file-attributes.ts'
+import { defineModule } from '../common/module.ts'
 import { bool, choice, path } from '../common/params.ts'
 
 const schema = z.object({
@@ -44,11 +44,16 @@ export const stat = defineModule({
   probe: async (params, { host }) => {
     const [state, digest] = await Promise.all([
       host.stat(params.path, { follow: params.follow }),
-      params.get_checksum ? digestOf(host, params.path, params.checksum_algorithm) : null,
+      params.get_checksum
+        ? ifReadable(host.checksum(params.path, params.checksum_algorithm))
+        : null,
     ])
     if (state instanceof Unknown) return { result: { stat: state } }
     if (state === null) return { result: { stat: { exists: false } } }
-    const link = state.type === 'link' ? await linkFields(host, params.path, state) : {}
+    const link =
+      state.type === 'link'
+        ? { lnk_target: state.target, lnk_source: await realPath(host, params.path) }
+        : {}
     const checksum = state.type === 'file' && digest !== null ? { checksum: digest } : {}
     const target = state.type === 'link' ? await host.stat(params.path, { follow: true }) : state
     const access = await accessFields(host, target)
@@ -58,24 +63,13 @@ export const stat = defineModule({
   },
 })
 
-/** A folder, or a file that may not be read, has no digest. */
-async function digestOf(host: Host, path: string, algorithm: Algorithm) {
+/** Null for the content or digest of a folder, or of a file that may not be read. */
+export async function ifReadable<T>(answer: Promise<T>): Promise<T | null> {
   try {
-    return await host.checksum(path, algorithm)
+    return await answer
   } catch (error) {
     if (error instanceof ClusterError && error.code === 'HOST_STATE') return null
     throw error
-  }
-}
-
-async function linkFields(host: Host, path: string, state: FileState) {
-  const folder = path.replace(/[^/]*$/, '')
-  const target = state.target ?? ''
-  const there = known(await host.stat(path, { follow: true }))
-  return {
-    lnk_target: target,
-    lnk_source:
-      there?.target?.startsWith('/') === true ? there.target : posix.resolve(folder, target),
   }
 }
 
@@ -92,6 +86,14 @@ async function accessFields(host: Host, state: FileState | null | Unknown) {
     writeable: isRoot || may(2),
     executable: isRoot ? (state.mode & 0o111) !== 0 : may(1),
   }
+}
+
+function time(seconds: number | Unknown) {
+  return seconds instanceof Unknown ? seconds : float(seconds)
+}
+
+function isNameless(name: string | Unknown, id: number | Unknown): boolean {
+  return typeof id === 'number' && name === String(id)
 }
 
 /** The fields of `stat` and of each file that `find` returns. */
@@ -116,9 +118,9 @@ export function statFields(path: string, state: FileState): Record<string, unkno
     inode: state.inode === 0 ? later : state.inode,
     dev: state.inode === 0 ? later : state.device,
     nlink: state.links,
-    atime: state.accessTime,
-    mtime: state.modifyTime,
-    ctime: state.changeTime,
+    atime: time(state.accessTime),
+    mtime: time(state.modifyTime),
+    ctime: time(state.changeTime),
     wusr: bit(0o200),
     rusr: bit(0o400),
     xusr: bit(0o100),
@@ -130,7 +132,8 @@ export function statFields(path: string, state: FileState): Record<string, unkno
     xoth: bit(0o001),
     isuid: bit(0o4000),
     isgid: bit(0o2000),
-    pw_name: state.owner,
-    gr_name: state.group,
+    // An id without a name has none here.
+    ...(isNameless(state.owner, state.uid) ? {} : { pw_name: state.owner }),
+    ...(isNameless(state.group, state.gid) ? {} : { gr_name: state.group }),
   }
 }

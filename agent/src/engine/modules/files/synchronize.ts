@@ -25,7 +25,7 @@ import {
 } from '../common/module.ts'
 import { bool, choice, int, text, words } from '../common/params.ts'
 import { type RsyncOptions, readRsyncOptions } from '../common/rsync-options.ts'
-import { entriesBelow } from '../common/walk.ts'
+import { type Entry, entriesBelow } from '../common/walk.ts'
 
 const UNUSED = 'ignored; the connection of the task is used'
 
@@ -181,7 +181,8 @@ async function planEntry(
   if (entry.type === 'directory') isSame = state !== null
   else if (isSame && content !== undefined) {
     isSame = state?.sizeBytes === entry.sizeBytes
-    const isQuick = !request.checksum && state?.modifyTime === entry.modifyTime
+    const time = typeof state?.modifyTime === 'number' ? Math.floor(state.modifyTime) : undefined
+    const isQuick = !request.checksum && time === Math.floor(entry.modifyTime)
     if (isSame && !isQuick)
       isSame = known(await host.checksum(path, 'sha1')) === digestOf(content(), 'sha1')
   }
@@ -197,7 +198,7 @@ async function planEntry(
   if (content === undefined) return [...cleared, makeFolder({ ...common, mode })]
   const write = writeFile({ ...common, mode, content: content(), before: state })
   const touch = isKept(request, 'times')
-    ? `\ntouch -m -d @${entry.modifyTime} -- ${pathWord(path)}`
+    ? `\ntouch -m -d @${Math.floor(entry.modifyTime)} -- ${pathWord(path)}`
     : ''
   return [...cleared, { ...write, script: write.script + touch }]
 }
@@ -222,11 +223,12 @@ async function pull(
   const top =
     isFolder && request.src.endsWith('/') ? '' : posix.basename(isInto ? source : request.dest)
   const levels = isKept(request, 'recursive') ? undefined : 0
-  const entries = isFolder
+  const entries: Omit<Entry, 'level'>[] = isFolder
     ? await entriesBelow(host, source, { levels, isFollowed: request.copy_links })
     : [{ path: source, state }]
   const downloads: Download[] = []
-  for (const { path, state: each } of entries) {
+  for (const { path, state: own, followed } of entries) {
+    const each = followed ?? own
     const name = posix.join(top, posix.relative(source, path))
     if (each.type !== 'file' || request.isExcluded(name, false)) continue
     if (

@@ -84,11 +84,23 @@ function zipWords({ include, exclude }: ArchiveRequest): string {
 /** unzip takes names for patterns, so their special characters are escaped. */
 function compareZip(request: ArchiveRequest): string {
   const { source } = request
+  // Only members that were packed on Unix have a mode, and unzip drops their special bits.
+  const sameMode = [
+    `&& unzip -Z ${source} "$p" | { read -r bits _ system _; case $system$bits in`,
+    'unx-[r-][w-][x-][r-][w-][x-][r-][w-][x-]) [ "$(stat -c %A -- "$f")" = "$bits" ] ;; esac; }',
+  ]
+  const isNewer = [
+    `[ -f "$f" ] && unzip -Z -T ${source} "$p" | { read -r _ _ _ _ _ _ time _`,
+    'expr "x$(date -r "$f" +%Y%m%d.%H%M%S)" \'>=\' "x$time" >/dev/null; } && continue',
+  ]
   return [
     `${listScript(request)} | while IFS= read -r m; do f=${quoteWord(request.dest)}/$m`,
-    'case $m in */) [ -d "$f" ] ;; *) [ -f "$f" ] && [ ! -L "$f" ] &&',
-    `p=$(printf %s "$m" | sed 's/[][*?\\\\]/\\\\&/g') &&`,
-    `unzip -p ${source} "$p" | cmp -s - "$f" ;; esac || { echo "$m differs"; break; }; done`,
+    `p=$(printf %s "$m" | sed 's/[][*?\\\\]/\\\\&/g')`,
+    ...(request.isNewerKept ? isNewer : []),
+    'case $m in */) [ -d "$f" ] ;; *) if [ -L "$f" ]',
+    `then [ "$(unzip -p ${source} "$p" | head -c 4096)" = "$(readlink -- "$f")" ]`,
+    `else [ -f "$f" ] && unzip -p ${source} "$p" | cmp -s - "$f" ${request.ignored.includes('Mode') ? '' : sameMode.join(' ')}`,
+    'fi ;; esac || { echo "$m differs"; break; }; done',
   ].join('\n')
 }
 

@@ -5,10 +5,17 @@ import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { pathWord, quoteWord } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'
-import type { Effect } from '../../host/change.ts'
+import type { Change, Effect } from '../../host/change.ts'
 import { setAttributes } from '../../host/file-changes.ts'
 import type { ExecResult } from '../../host/host.ts'
-import { attributeFields, attributeParams, planAttributes } from '../common/file-attributes.ts'
+import {
+  asksAttributes,
+  attributeFields,
+  attributeParams,
+  finalPath,
+  planAttributes,
+  wantedOwnership,
+} from '../common/file-attributes.ts'
 import { defineModule, known, type ModuleContext, type Outcome } from '../common/module.ts'
 import { bool, path, text, words } from '../common/params.ts'
 import {
@@ -91,12 +98,14 @@ export const unarchive = defineModule({
     if (archive === undefined) {
       return { failure: `${params.src} is not a supported tar or zip archive` }
     }
-    const { uid } = await host.identity()
+    const identity = await host.identity()
+    // An owner that does not exist fails the task before anything is unpacked.
+    await wantedOwnership(host, params, null, identity)
     const request = requestOf(
       params,
       archive,
       source.content === undefined ? pathWord(params.src) : '',
-      uid,
+      identity.uid,
     )
     const common = { dest: params.dest, src: params.src, handler: archive.handler }
     const situation = { params, context, request, content: source.content }
@@ -207,25 +216,49 @@ async function folderFields({ host }: ModuleContext, folder: string) {
   return state === null ? {} : attributeFields(state)
 }
 
+/** Changes applied in one script, as each script costs a round trip. */
+const CHANGES_PER_SCRIPT = 200
+
 /** Owner, group and mode of all members, where they are not as wanted. */
 async function setMembers(
   params: Params,
-  { host }: ModuleContext,
+  context: ModuleContext,
   members: readonly string[],
 ): Promise<{ isChanged: boolean }> {
-  const { owner, group, mode } = params
-  if (owner === undefined && group === undefined && mode === undefined) return { isChanged: false }
-  let isChanged = false
-  for (const name of members) {
-    const file = posix.join(params.dest, name).replace(/(?<=.)\/$/, '')
+  // Folders come last, as their new mode may close them.
+  const changes = (await planMembers(params, context, members)).toReversed()
+  for (let at = 0; at < changes.length; at += CHANGES_PER_SCRIPT) {
+    const some = changes.slice(at, at + CHANGES_PER_SCRIPT)
+    await context.host.apply({
+      summary: `set attributes below ${params.dest}`,
+      script: some.map(({ script }) => script).join('\n'),
+      effects: some.flatMap(({ effects }) => effects),
+    })
+  }
+  return { isChanged: changes.length > 0 }
+}
+
+/** As in Ansible, the top folder of a member is included, even if the archive does not list it. */
+async function planMembers(
+  params: Params,
+  { host }: ModuleContext,
+  members: readonly string[],
+): Promise<Change[]> {
+  if (!asksAttributes(params)) return []
+  const dest = await finalPath(host, params.dest)
+  const names = members.flatMap((name) => [name.split('/')[0] ?? name, name])
+  const changes: Change[] = []
+  for (const file of new Set(names.map((name) => memberPath(dest, name)))) {
     const state = known(await host.stat(file))
     if (state === null) continue
-    const { desired } = await planAttributes(host, file, state, { owner, group, mode }, false)
-    if (desired === undefined) continue
-    await host.apply(setAttributes(desired))
-    isChanged = true
+    const { desired } = await planAttributes(host, file, state, params, false)
+    if (desired !== undefined) changes.push(setAttributes(desired))
   }
-  return { isChanged }
+  return changes
+}
+
+function memberPath(dest: string, name: string): string {
+  return posix.join(dest, name).replace(/(?<=.)\/$/, '')
 }
 
 /** The same comparison as a question; the archive of the controller comes with it. */
@@ -255,10 +288,12 @@ async function predict(
     return { isChanged: new Unknown(`the archive cannot be read now: ${said}`, host.name) }
   }
   const { isNew, members } = readList(answer, request.archive)
-  const paths = members.map((name) => posix.join(params.dest, name).replace(/(?<=.)\/$/, ''))
+  const paths = members.map((name) => memberPath(params.dest, name))
   const isMissing = !isNew && (await isAnyMissing(context, paths))
   const files = params.list_files ? { files: members } : {}
-  if (!isNew && !isMissing) return withAttributes(params, context, paths, { ...result, ...files })
+  if (!isNew && !isMissing) {
+    return { changes: await planMembers(params, context, members), result: { ...result, ...files } }
+  }
   const reason = new Unknown(`unpacked from ${params.src}`, host.name)
   const effects: Effect[] = [{ kind: 'taint', words: paths, reason }]
   return {
@@ -270,21 +305,4 @@ async function predict(
 async function isAnyMissing({ host }: ModuleContext, paths: readonly string[]): Promise<boolean> {
   const states = await Promise.all(paths.slice(0, LOOKED_AT_MAX).map((file) => host.stat(file)))
   return states.some((state) => known(state) === null)
-}
-
-async function withAttributes(
-  params: Params,
-  { host }: ModuleContext,
-  paths: readonly string[],
-  result: Record<string, unknown>,
-): Promise<Outcome> {
-  const { owner, group, mode } = params
-  const changes = []
-  for (const file of paths) {
-    const state = known(await host.stat(file))
-    if (state === null) continue
-    const { desired } = await planAttributes(host, file, state, { owner, group, mode }, false)
-    if (desired !== undefined) changes.push(setAttributes(desired))
-  }
-  return { changes, result }
 }
