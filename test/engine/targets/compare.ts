@@ -46,7 +46,7 @@ const eventsIn = (file: string): Event[] =>
 function resultsByPlace(events: readonly Event[], target: string): Map<string, Event[]> {
   const results = events.filter(({ event, name = '' }) => event === 'result' && NAME.test(name))
   return Map.groupBy(results, ({ name = '' }) =>
-    (NAME.exec(name)?.[1] ?? '').replace(`${target}/`, ''),
+    (NAME.exec(name)?.[1] ?? '').replace(new RegExp(`^${target}/`), ''),
   )
 }
 

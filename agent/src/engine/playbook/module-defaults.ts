@@ -39,11 +39,29 @@ export function checkDefaults(node: YamlNode): void {
   }
 }
 
-/**
- * The defaults of a task's module. What stands nearer to the task replaces all that stands further
- * out for that module, as in Ansible.
- */
+/** For a module that leaves its work to another, a template that names that one. */
+const WORKERS: ReadonlyMap<string, string> = new Map([
+  ['service', 'systemd'],
+  ['package', "{{ ansible_pkg_mgr | default('apt') }}"],
+])
+
+/** The defaults of a task's module, above those of the module that does its work. */
 export function defaultsOf(
+  task: Task,
+  module: Module,
+  render: (value: Value) => Value,
+): ReadonlyMap<string, Value> {
+  const own = writtenDefaults(task, module, render)
+  const source = task.keywords.has('module_defaults') ? WORKERS.get(module.name) : undefined
+  const worker = source && findModule(keyText(render(new Template(source, task.at))))
+  if (!worker) return own
+  const names = new Set([...own.keys()].map((name) => canonicalName(module, name))).add(undefined)
+  const more = [...writtenDefaults(task, worker, render)]
+  return new Map([...more.filter(([name]) => !names.has(canonicalName(module, name))), ...own])
+}
+
+/** Defaults that are nearer to the task replace all outer ones for that module, as in Ansible. */
+function writtenDefaults(
   task: Task,
   module: Module,
   render: (value: Value) => Value,
@@ -75,6 +93,7 @@ export function checkMissing(task: Task, unknown?: ClusterError): void {
 }
 
 function mayHaveDefaults(placed: Placed | undefined, module: Module): boolean {
+  if (placed !== undefined && WORKERS.has(module.name)) return true
   const value = placed?.value ?? null
   return (Array.isArray(value) ? value : [value]).some(
     (entry) =>

@@ -20,6 +20,20 @@
   params: { name: cos0, enabled: true }
   state: { units: { cos0: { enabled: static } } }
   expect: { status: ok }
+- name: enables for good a unit that is enabled until the next boot
+  params: { name: cos0, enabled: true }
+  state: { units: { cos0: { enabled: enabled-runtime } } }
+  expect: { status: changed, changes: [systemctl enable -- cos0] }
+- name: enables a unit that only enables others, if they have no links
+  params: { name: cos0, enabled: true }
+  state: { units: { cos0: { enabled: indirect } }, asks: [{ match: is-enabled, stdout: "indirect\n" }] }
+  expect: { status: changed, changes: [systemctl enable -- cos0] }
+- name: leaves such a unit once they have links
+  params: { name: cos0, enabled: true }
+  state:
+    units: { cos0: { enabled: indirect } }
+    asks: [{ match: is-enabled, stdout: "indirect\n  /etc/systemd/system/sockets.target.wants/cos0.socket\n" }]
+  expect: { status: ok }
 - name: masks a unit
   params: { name: cos0, masked: true }
   state: { units: { cos0: { enabled: disabled } } }

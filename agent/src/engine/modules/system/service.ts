@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
-import type { UnitState } from '../../host/host.ts'
+import type { Host, UnitState } from '../../host/host.ts'
 import {
   type Diff,
   defineModule,
@@ -130,7 +130,16 @@ async function planUnit(params: Params, context: ModuleContext): Promise<Outcome
   if (before.enabled === NOT_KNOWN && params.enabled !== undefined) {
     return { isChanged: new Unknown(`${name} is unmasked by this run`, host.name) }
   }
-  return planStates(params, name, before, changes)
+  const isEnabled = params.enabled !== undefined && (await startsAtBoot(name, before, host))
+  return planStates(params, name, before, changes, isEnabled)
+}
+
+/** `enabled-runtime` lasts only until the next boot. An `indirect` unit enables others. */
+async function startsAtBoot(name: string, { enabled }: UnitState, host: Host): Promise<boolean> {
+  if (enabled !== 'indirect') return /^(enabled|alias|static|generated)$/.test(enabled)
+  // The lines after the first are the links that exist.
+  const { stdout } = await host.ask(quoteWords(['systemctl', 'is-enabled', '--full', '--', name]))
+  return stdout.toString('utf8').trim().includes('\n')
 }
 
 function planStates(
@@ -138,6 +147,7 @@ function planStates(
   name: string,
   before: UnitState,
   first: readonly Change[],
+  isEnabled: boolean,
 ): Outcome {
   let readings = first
   const changes: Change[] = []
@@ -158,20 +168,15 @@ function planStates(
       : { load: 'loaded', enabled: NOT_KNOWN }
     act(params.masked ? 'mask' : 'unmask', after)
   }
-  if (params.enabled !== undefined) {
-    const isEnabled = /^(enabled|enabled-runtime|alias|static|indirect|generated)$/.test(
-      before.enabled,
+  if (params.enabled !== undefined && params.enabled !== isEnabled) {
+    const flags = params.force ? ['--force'] : []
+    act(
+      params.enabled ? 'enable' : 'disable',
+      { enabled: params.enabled ? 'enabled' : 'disabled' },
+      flags,
     )
-    if (params.enabled !== isEnabled) {
-      const flags = params.force ? ['--force'] : []
-      act(
-        params.enabled ? 'enable' : 'disable',
-        { enabled: params.enabled ? 'enabled' : 'disabled' },
-        flags,
-      )
-      // These make systemd reload its units anyway, and a reload is the slowest step here.
-      readings = first.filter((change) => change !== RELOAD)
-    }
+    // These make systemd reload its units anyway, and a reload is the slowest step here.
+    readings = first.filter((change) => change !== RELOAD)
   }
   const block = params.no_block ? ['--no-block'] : []
   const isRunning = before.active === 'active' || before.active === 'activating'
