@@ -1,5 +1,5 @@
-// Caches queries of files and accounts during one probe of a module, since each costs a round trip.
-// A probe changes nothing; any command or change clears the cache.
+// Caches file queries during one probe of a module, since each costs a round trip. A probe changes
+// nothing; any command or change clears the cache.
 import { createHash } from 'node:crypto'
 import { Unknown } from '../../shared/value/value.ts'
 import type { Change } from './change.ts'
@@ -13,8 +13,6 @@ export class RememberingHost implements Host {
   readonly #followed = new Map<string, Stat>()
   readonly #contents = new Map<string, ReturnType<Host['read']>>()
   readonly #checksums = new Map<string, ReturnType<Host['checksum']>>()
-  readonly #users = new Map<string, ReturnType<Host['user']>>()
-  readonly #groups = new Map<string, ReturnType<Host['group']>>()
 
   constructor(host: Host) {
     this.#host = host
@@ -64,11 +62,11 @@ export class RememberingHost implements Host {
   }
 
   user(name: string) {
-    return once(this.#users, name, () => this.#host.user(name))
+    return this.#host.user(name)
   }
 
   group(name: string) {
-    return once(this.#groups, name, () => this.#host.group(name))
+    return this.#host.group(name)
   }
 
   packages() {
@@ -114,8 +112,6 @@ export class RememberingHost implements Host {
     this.#followed.clear()
     this.#contents.clear()
     this.#checksums.clear()
-    this.#users.clear()
-    this.#groups.clear()
   }
 }
 
