@@ -98,16 +98,17 @@ export class RememberingHost implements Host {
   }
 
   exec(request: ExecRequest) {
-    this.#forget()
-    return this.#host.exec(request).finally(() => this.#forget())
+    this.forget()
+    return this.#host.exec(request).finally(() => this.forget())
   }
 
   apply(change: Change, environment?: Readonly<Record<string, string>>) {
-    this.#forget()
-    return this.#host.apply(change, environment).finally(() => this.#forget())
+    this.forget()
+    return this.#host.apply(change, environment).finally(() => this.forget())
   }
 
-  #forget(): void {
+  /** For changes that were applied to the host directly. */
+  forget(): void {
     this.#own.clear()
     this.#followed.clear()
     this.#contents.clear()

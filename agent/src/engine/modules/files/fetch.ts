@@ -39,7 +39,8 @@ export const fetch = defineModule({
   notes: ['The file is always saved inside dest, whatever its path on the host.'],
   probe: async (params, context): Promise<Outcome> => {
     try {
-      return await plan(params, context)
+      // As in Ansible, `check_mode: true` skips the task.
+      return { ...(await plan(params, context)), unrun: {} }
     } catch (error) {
       const isUnreadable = error instanceof ClusterError && error.code === 'HOST_STATE'
       if (!isUnreadable || params.fail_on_missing) throw error

@@ -5,6 +5,7 @@ import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { pathWord, quoteWord } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'
+import { RememberingHost } from '../../host/caching-host.ts'
 import type { Change, Effect } from '../../host/change.ts'
 import { setAttributes } from '../../host/file-changes.ts'
 import type { ExecResult } from '../../host/host.ts'
@@ -109,7 +110,11 @@ export const unarchive = defineModule({
     )
     const common = { dest: params.dest, src: params.src, handler: archive.handler }
     const situation = { params, context, request, content: source.content }
-    const result = { ...common, ...attributeFields(dest) }
+    const warnings = [
+      `dest ${params.dest} is relative to the host's working folder: give an absolute path`,
+    ]
+    const doubts = posix.isAbsolute(params.dest) ? {} : { warnings }
+    const result = { ...common, ...attributeFields(dest), ...doubts }
     return host.isOverlay ? predict(situation, result) : unpack(situation, result)
   },
 })
@@ -188,6 +193,7 @@ function unpack(
     ],
     result,
     finish: async ([ran]) => {
+      if (context.host instanceof RememberingHost) context.host.forget()
       const { isNew, members } = readList(ran, request.archive)
       const done = await setMembers(params, context, members)
       return {

@@ -35,3 +35,11 @@
   again: changed # as in Ansible
   given: mkdir in out; chown daemon out; echo a >in/a; chmod 666 in/a; tar -C in -cf a.tar a
   task: {unarchive: {src: "@/a.tar", dest: "@/out", remote_src: true}, become_user: daemon}
+- name: the member that creates names gets the owner
+  given: *top
+  task: {unarchive: {src: "@/a.tar", dest: "@/out", owner: daemon, creates: "@/out/top/sub/a"}}
+  again: skipped
+- name: a folder whose owner the archive resets gets it back
+  given: mkdir in out; chown daemon out; echo a >in/a; tar -C in -cf a.tar .
+  task: {unarchive: {src: "@/a.tar", dest: "@/out", owner: daemon}}
+  fields: [owner]
