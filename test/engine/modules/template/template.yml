@@ -67,3 +67,7 @@
   vars: { port: 80 }
   controller: { a.j2: "[% if port %]\n[[ port ]] {{ kept }}\n[% endif %]\n" }
   expect: { status: changed, after: { files: { /etc/a: { content: "80 {{ kept }}\n" } } } }
+- name: takes an empty output_encoding for UTF-8
+  params: { src: a.j2, dest: /etc/a, output_encoding: "" }
+  controller: { a.j2: "é\n" }
+  expect: { status: changed, result: { size: 3 } }

@@ -34,6 +34,12 @@ for (const [what, redirect, search_regex] of [
   })
 }
 
+test('a file that does not exist yet is waited for', async () => {
+  const path = '{{ folder }}/late.log'
+  const shell = `(sleep 1; echo ready > ${path}) >&- 2>&- &`
+  assert.equal((await waitFor({ path, search_regex: 'ready' }, [{ shell }])).status, 'ok')
+})
+
 test('a wrong pattern fails the task at once', async () => {
   const { status, msg } = await waitFor({ path: LOG, search_regex: '(' })
   assert.equal(status, 'failed')

@@ -23,10 +23,10 @@ export function fileSource({ host }: ModuleContext, path: string): TextSource {
     const digest = createHash('sha1').update(known).digest('hex')
     const { stdout } = await host.ask(
       [
-        `f=${quoteWord(path)}; [ -r "$f" ] && [ ! -d "$f" ] || exit 0`,
+        `(f=${quoteWord(path)}; [ -r "$f" ] && [ ! -d "$f" ] || exit 0`,
         `if [ "$(head -c ${known.length} -- "$f" | sha1sum)" = '${digest}  -' ]`,
         `then printf +; tail -c +${known.length + 1} -- "$f"`,
-        `else printf =; cat -- "$f"; fi | head -c ${MAX_BYTES + 2}`,
+        `else printf =; cat -- "$f"; fi) | head -c ${MAX_BYTES + 2}`,
       ].join('\n'),
     )
     if (stdout.length === 0) return undefined

@@ -75,7 +75,7 @@ export const template = defineModule({
       marks: marksOf(params),
     })
     const content =
-      rendered instanceof Unknown ? rendered : encodeAs(rendered, params.output_encoding)
+      rendered instanceof Unknown ? rendered : encodeAs(rendered, params.output_encoding || 'utf-8')
     const there = await host.stat(params.dest, { follow: true })
     const isFolder = !(there instanceof Unknown) && there?.type === 'directory'
     const dest =
