@@ -85,7 +85,7 @@ export async function runModule(run: ModuleRun): Promise<Attempt> {
   try {
     const params = await expandPaths(module, parsed.params, host, context.environment)
     if (module.effect === 'runs') await run.release()
-    const probe = async () => module.probe(params, probeContext(module, context))
+    const probe = () => probeOnce(module, params, context)
     const outcome = await probed(run, probe)
     // Report diffs only in diff mode, even if the module has computed them.
     const told = context.isDiff ? outcome : { ...outcome, diffs: [] }
@@ -112,10 +112,17 @@ async function probed(run: ModuleRun, probe: () => Promise<Outcome>): Promise<Ou
   return seen === undefined || isStale ? probe() : seen
 }
 
-/** Others wait for something to come about, and ask again and again. */
-function probeContext(module: Module, context: ModuleContext): ModuleContext {
-  if (module.effect !== 'changes') return context
-  return { ...context, host: new RememberingHost(context.host) }
+/** The host's answers are cached only during the probe, and not for modules that wait or poll. */
+async function probeOnce(
+  module: Module,
+  params: Record<string, unknown>,
+  context: ModuleContext,
+): Promise<Outcome> {
+  if (module.effect !== 'changes') return module.probe(params, context)
+  const host = new RememberingHost(context.host)
+  const outcome = await module.probe(params, { ...context, host })
+  host.forget()
+  return outcome
 }
 
 async function carryOut(
@@ -137,7 +144,7 @@ async function carryOut(
     await taint(run, given, outcome.isChanged)
     return { kind: 'unknown', unknown: outcome.isChanged }
   }
-  if (run.isForcedCheck && outcome.run !== undefined) return notRun(outcome)
+  if (run.isForcedCheck && (outcome.run ?? outcome.unrun) !== undefined) return notRun(outcome)
   if (run.background !== undefined && isForBackground(outcome)) {
     return leaveToHost(run, run.background, outcome, environment)
   }

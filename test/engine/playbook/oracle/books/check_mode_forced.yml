@@ -15,6 +15,9 @@
     - name: raw is skipped
       raw: touch {{ work }}/touched
       check_mode: true
+    - name: fetch is skipped
+      fetch: {src: /etc/passwd, dest: "{{ work }}/fetched", flat: true}
+      check_mode: true
     - name: waiting is skipped
       wait_for: {path: "{{ work }}/touched"}
       check_mode: true
