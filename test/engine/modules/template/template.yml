@@ -71,3 +71,12 @@
   params: { src: a.j2, dest: /etc/a, output_encoding: "" }
   controller: { a.j2: "é\n" }
   expect: { status: changed, result: { size: 3 } }
+- name: creates the folder of a destination that ends in a slash
+  params: { src: a.j2, dest: /etc/new/ }
+  controller: { a.j2: "a\n" }
+  expect: { status: changed, after: { files: { /etc/new/a.j2: { content: "a\n" } } } }
+- name: leaves the mode of an existing file without force
+  params: { src: a.j2, dest: /etc/a, force: false, mode: "0600" }
+  controller: { a.j2: "a\n" }
+  state: { files: { /etc/a: { content: "old\n", mode: "0644" } } }
+  expect: { status: ok, result: { mode: "0644" } }

@@ -104,6 +104,7 @@ values: |
   'yes' if nothing | bool else 'no'
   teams | map(attribute='seats') | map('length') | select('defined') | list
   'a' | comment(prefix='⏎', prefix_count=2)
+  'text' | vault('word', salt=42)
 texts: |
   run {{ flags | default(omit) }} now
   {{ omit }}{{ omit }}

@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { encodeAs } from '../../../shared/text/codecs.ts'
 import { Unknown } from '../../../shared/value/value.ts'
 import { attributeParams, modeText } from '../common/file-attributes.ts'
-import { contentOutcome, planContent } from '../common/file-content.ts'
+import { planCopy, planParents, stage } from '../common/file-content.ts'
 import { defineModule, type TemplateMarks } from '../common/module.ts'
 import { bool, choice, path, text, unsafeWrites } from '../common/params.ts'
 
@@ -94,7 +94,12 @@ export const template = defineModule({
       owner: params.owner,
       group: params.group,
     }
-    return contentOutcome(desired, await planContent(context, desired))
+    if (!params.dest.endsWith('/')) return planCopy(context, desired)
+    const { owner, group } = params
+    const above = await planParents(context, posix.dirname(dest), { owner, group })
+    if (above.failure !== undefined) return { failure: above.failure }
+    const outcome = await planCopy(await stage(context, above.changes), desired)
+    return { ...outcome, changes: [...above.changes, ...(outcome.changes ?? [])] }
   },
 })
 

@@ -149,7 +149,8 @@ function passwordHash(input: Value, args: Arg[], { engine }: Call): Value {
 }
 
 function vault(input: Value, args: Arg[], { engine }: Call): Value {
-  const [secret, salt, id, wrap] = args
+  const [secret, given, id, wrap] = args
+  const salt = given ?? undefined
   if (wrap === true) warn("vault ignores its argument 'wrap_object'")
   const { random } = engine.context
   if (salt === undefined && random === undefined) {
@@ -160,7 +161,7 @@ function vault(input: Value, args: Arg[], { engine }: Call): Value {
   const bytes =
     salt === undefined
       ? Buffer.from(Array.from({ length: SALT_BYTES }, () => Math.floor((random?.() ?? 0) * 256)))
-      : Buffer.from(asText(salt, 'a salt'), 'utf8')
+      : Buffer.from(str(salt), 'utf8')
   const label = textOr(id, 'filter_default')
   return seal(Buffer.from(asText(input)), Buffer.from(asText(secret, 'the secret')), bytes, label)
 }
