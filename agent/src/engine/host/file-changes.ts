@@ -51,6 +51,8 @@ export interface DesiredFile extends Ownership {
   readonly identity: Creator
   /** The ownership to use if the user may not give the new file that of the old one. */
   readonly fallback?: Ownership | undefined
+  /** The new file gets the access control list of the old one. */
+  readonly isAclKept?: boolean
   /** Keeps the old file beside the new one; its name is printed. */
   readonly hasBackup?: boolean
   /** A command with %s, which must accept the new file before it is moved into place. */
@@ -73,6 +75,7 @@ export function writeFile(desired: DesiredFile): Change {
     ...(mayWriteInPlace ? ['set +C'] : []),
     ...contentLines(content),
     ...newOwnerLines(desired),
+    ...aclLines(desired),
     `chmod ${desired.mode.toString(8).padStart(5, '0')} "$t" || exit 1`,
   ]
   if (desired.validate !== undefined) lines.push(validateLine(desired.validate))
@@ -111,6 +114,12 @@ function newOwnerLines(desired: DesiredFile): string[] {
   if (lines.length > 0 || desired.before === null) return lines
   // A file that is replaced keeps its group, also in a set-group-id folder.
   return [`[ ! -g ${pathWord(dirname(desired.path))} ] || ${chown} || exit 1`]
+}
+
+/** The list comes with the old mode, so it is not copied to a content that is to be more private. */
+function aclLines({ isAclKept, before, mode, path }: DesiredFile): string[] {
+  if (isAclKept !== true || before?.type !== 'file' || (before.mode & ~mode) !== 0) return []
+  return [`cp --attributes-only --preserve=mode -- ${pathWord(path)} "$t" 2>/dev/null`]
 }
 
 /** Overwrites the file through its inode, which is all that a bind mount permits. */

@@ -1,4 +1,4 @@
-// archive, synchronize and large transfers on real files of this machine.
+// archive, synchronize, ACLs and large transfers on real files of this machine.
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { symlinkSync, writeFileSync } from 'node:fs'
@@ -65,6 +65,23 @@ test('archive compresses a single file beside it, and removes it when asked', as
   const task = { archive: { path: '{{ folder }}/site/a', remove: true } }
   const { stdout } = await afterTasks([task], 'test ! -e site/a && gzip -dc site/a.gz', { files })
   assert.equal(stdout, 'a')
+})
+
+/** The access ACL of `a`, in the kernel's form: the user 54321 may write, the group only read. */
+const ACL =
+  '0200000001000600ffffffff0200060031d4000004000400ffffffff10000600ffffffff20000000ffffffff'
+
+const python = (code: string): string => `python3 -c 'import os; ${code}'`
+
+test('a file that is replaced keeps its ACL', async () => {
+  const set = python(`os.setxattr("a", "system.posix_acl_access", bytes.fromhex("${ACL}"))`)
+  const get = python('print(os.getxattr("a", "system.posix_acl_access").hex())')
+  const tasks = [
+    { shell: { cmd: set, chdir: '{{ folder }}' } },
+    { copy: { dest: '{{ folder }}/a', content: 'new' } },
+  ]
+  const { stdout } = await afterTasks(tasks, `cat a; ${get}`, { files: { a: 'old' } })
+  assert.equal(stdout, `new${ACL}`)
 })
 
 const large = {

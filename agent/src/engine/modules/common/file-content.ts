@@ -153,6 +153,7 @@ async function keptAttributes(host: Host, params: AttributeParams, before: FileS
     ...ownership,
     mode: parseMode(params.mode ?? left, left, false, identity.umask),
     identity,
+    isAclKept: true,
     // Only root may give a file away.
     fallback: identity.uid === 0 ? undefined : await wantedOwnership(host, params, null, identity),
   }

@@ -5,7 +5,6 @@ import type { FileState } from '../../host/host.ts'
 import { attributeDiff, attributeFields, finalPath } from '../common/file-attributes.ts'
 import { planParents } from '../common/file-content.ts'
 import { defineModule, known } from '../common/module.ts'
-import { entriesBelow } from '../common/walk.ts'
 import { type FileOutcome, type FileParams, fileSchema, type Situation } from './file-args.ts'
 import { planHardLink, planSymlink } from './file-link.ts'
 import { planRecursion } from './file-recurse.ts'
@@ -92,16 +91,8 @@ async function planAbsent({ params, context }: Situation): Promise<FileOutcome> 
   const path = withoutSlash(params.path)
   const state = known(await context.host.stat(path))
   if (state === null || (path !== params.path && state.type === 'file')) return { result }
-  const isFolder = state.type === 'directory'
   const diff = attributeDiff(path, { path: params.path, state: state.type }, result)
-  const change = removePath(path, isFolder)
-  if (!isFolder || !context.isDiff) return { changes: [change], result, diffs: [diff] }
-  const below = await entriesBelow(context.host, path, { levels: undefined, isFollowed: false })
-  const named = (isWanted: boolean): string[] =>
-    below.filter((each) => (each.state.type === 'directory') === isWanted).map((each) => each.path)
-  const content = { directories: named(true), files: named(false) }
-  const fields = { ...diff.fields, before: { ...diff.fields.before, path_content: content } }
-  return { changes: [change], result, diffs: [{ ...diff, fields }] }
+  return { changes: [removePath(path, state.type === 'directory')], result, diffs: [diff] }
 }
 
 async function planDirectory(situation: Situation): Promise<FileOutcome> {

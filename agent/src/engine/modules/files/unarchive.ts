@@ -5,7 +5,6 @@ import * as z from 'zod'
 import { Unknown } from '../../../shared/value/value.ts'
 import { pathWord, quoteWord } from '../../connection/quote.ts'
 import { splitWords } from '../../connection/shell-split.ts'
-import { RememberingHost } from '../../host/caching-host.ts'
 import type { Change, Effect } from '../../host/change.ts'
 import { setAttributes } from '../../host/file-changes.ts'
 import type { ExecResult } from '../../host/host.ts'
@@ -193,7 +192,6 @@ function unpack(
     ],
     result,
     finish: async ([ran]) => {
-      if (context.host instanceof RememberingHost) context.host.forget()
       const { isNew, members } = readList(ran, request.archive)
       const done = await setMembers(params, context, members)
       return {
