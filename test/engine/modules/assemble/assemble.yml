@@ -27,3 +27,7 @@
 - name: needs the folder
   params: { src: /etc/none, dest: /etc/out }
   expect: { status: failed, message: Source (/etc/none) does not exist }
+- name: returns its diff as a dict
+  params: { src: /srv/parts, dest: /srv/whole }
+  state: { files: { /srv/parts/1: { content: new }, /srv/whole: { content: old } } }
+  expect: { status: changed, result: { diff: { before: old, after: new } } }

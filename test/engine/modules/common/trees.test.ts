@@ -1,4 +1,4 @@
-// archive, synchronize, ACLs and large transfers on real files of this machine.
+// archive, synchronize, fetch, ACLs and large transfers on real files of this machine.
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { symlinkSync, writeFileSync } from 'node:fs'
@@ -82,6 +82,12 @@ test('a file that is replaced keeps its ACL', async () => {
   ]
   const { stdout } = await afterTasks(tasks, `cat a; ${get}`, { files: { a: 'old' } })
   assert.equal(stdout, `new${ACL}`)
+})
+
+test('fetch is skipped by check_mode: true', async () => {
+  const task = { fetch: { src: '{{ folder }}/site/a', dest: 'got', flat: true }, check_mode: true }
+  const { statuses, stdout } = await afterTasks([task], 'test -e got || echo none', { files })
+  assert.deepEqual([statuses, stdout], [['skipped'], 'none'])
 })
 
 const large = {

@@ -88,3 +88,7 @@
 - name: fails for a hard link to nothing
   params: { src: /etc/none, dest: /srv/a, state: hard }
   expect: { status: failed, message: "src does not exist: /etc/none" }
+- name: returns the old and the new target in its diff
+  params: { src: b, dest: /srv/link, state: link }
+  state: { files: { /srv/link: { target: a }, /srv/b: { content: x } } }
+  expect: { status: changed, result: { diff: { before: { src: a }, after: { src: b } } } }

@@ -58,7 +58,10 @@ export const assemble = defineModule({
     }
     const md5sum = createHash('md5').update(content).digest('hex')
     const plan = await planContent(context, desired)
-    return contentOutcome(desired, plan, { msg: 'OK', src: params.src, md5sum })
+    // Unlike copy's, this diff is no list.
+    const [{ before, after } = {}] = context.isDiff ? plan.diffs : []
+    const diff = after === undefined ? {} : { diff: { before, after } }
+    return contentOutcome(desired, plan, { msg: 'OK', src: params.src, md5sum, ...diff })
   },
 })
 

@@ -35,12 +35,10 @@ export const file = defineModule({
   probe: async (params, context) => {
     const state = known(await context.host.stat(params.path))
     const outcome = await planState({ params, context, state })
-    if (!context.isDiff || outcome.failure !== undefined) return outcome
+    const { diffs = [] } = outcome
+    if (!context.isDiff || diffs.length === 0) return outcome
     const side = (name: 'before' | 'after') =>
-      Object.assign(
-        { path: params.path },
-        ...(outcome.diffs ?? []).map(({ fields }) => fields[name]),
-      )
+      Object.assign({ path: params.path }, ...diffs.map(({ fields }) => fields[name]))
     const diff = { before: side('before'), after: side('after') }
     return { ...outcome, result: { ...outcome.result, diff } }
   },
