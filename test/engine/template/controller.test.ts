@@ -72,6 +72,28 @@ test('the lookup env finds only variables, and password needs a path', async () 
   assert.deepEqual(await messages(tasks), ['', true])
 })
 
+test('with_first_found skips only the undefined members of a list in a variable', async () => {
+  const task = {
+    set_fact: { found: '{{ item | basename }}' },
+    with_first_found: [{ files: '{{ names }}', skip: true }],
+    vars: { names: ['{{ nothing }}.yml', 'default.yml'] },
+  }
+  const [, found] = await messages([task, show('found')], { 'default.yml': '' })
+  assert.equal(found, 'default.yml')
+})
+
+test('the lookup csvfile fails without a key', async () => {
+  const task = show("lookup('csvfile', file='a.csv', errors='ignore') is none")
+  assert.deepEqual(await messages([task], { 'a.csv': '' }), [true])
+})
+
+test('the lookup ini fails for a key that its section has twice', async () => {
+  const tasks = ['false', 'true'].map((flag) =>
+    show(`q('ini', 'port', file='a.ini', case_sensitive=${flag}, errors='ignore')`),
+  )
+  assert.deepEqual(await messages(tasks, { 'a.ini': '[global]\nport=1\nPort=2\n' }), [[], ['1']])
+})
+
 test('vault_encrypted is true for a value from a vault, and false for another', () => {
   const sealed = new Sealed('cipher', AT, () => 'opened text')
   const context = { scope: { lookup: () => render(sealed, context) } }

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
 import { str } from '../../shared/value/python.ts'
-import { isDict, type Value } from '../../shared/value/value.ts'
+import { isDict, OMIT, type Value } from '../../shared/value/value.ts'
 import type { Options } from '../template/runtime/options.ts'
 import type { LookupCall } from './lookup.ts'
 
@@ -12,7 +12,7 @@ export const FIRST_FOUND_OPTIONS = ['files', 'paths', 'skip', 'errors']
 /** Names in one string may be separated by commas, semicolons and, for folders, colons. */
 function namesIn(value: Value | undefined, marks: RegExp): string[] {
   if (value === undefined || value === null) return []
-  const all = Array.isArray(value) ? value : [value]
+  const all = (Array.isArray(value) ? value : [value]).filter((name) => name !== OMIT)
   return all.flatMap((name) => str(name).split(marks)).filter((name) => name !== '')
 }
 

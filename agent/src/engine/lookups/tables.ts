@@ -10,7 +10,7 @@ import type { Value } from '../../shared/value/value.ts'
 import { warn } from '../../shared/warnings.ts'
 import { namedIn, termWords, unnamedIn } from '../template/lookups/terms.ts'
 import type { Options } from '../template/runtime/options.ts'
-import { compileRegex, matchAll } from '../template/runtime/regex.ts'
+import { isMatch } from '../template/runtime/regex.ts'
 import type { Lookup, LookupCall } from './lookup.ts'
 
 /** A default that is a list gives its items. */
@@ -60,6 +60,7 @@ export const CSV_OPTIONS = ['file', 'delimiter', 'col', 'keycol', 'default', 'en
 /** `key file=a.csv col=2`: options in a term override those of the call, for later terms too. */
 function csvfile(call: LookupCall): Value {
   let { options } = call
+  if (call.terms.length === 0) return csvValue(call, '', options)
   return call.terms.flatMap((term): Value[] => {
     const words = termWords(str(term))
     options = options.with(namedIn(words))
@@ -122,6 +123,9 @@ function iniValues(call: LookupCall, key: string, options: Options): Value[] {
   const sections = parseConfig(read(call, file, options), file, {
     firstSection: isProperties ? name : '',
     isCaseKept,
+    onDuplicate: (entry, { line }) => {
+      throw typeError(`${file} has '${entry}' a second time in its section, on line ${line}`)
+    },
   })
   if (!options.flag('allow_no_value', options.flag('allow_none', false))) {
     refuseBare(sections, call.at)
@@ -167,9 +171,8 @@ function refuseBare(sections: ConfigSections, where: Position): void {
 }
 
 function matching(section: IniSection, key: string): Value[] {
-  const pattern = compileRegex(key)
-  const isMatch = (name: string): boolean => matchAll(pattern, name, 1)[0]?.index === 0
-  return [...section].flatMap(([name, value]) => (isMatch(name) ? [value] : []))
+  const found = [...section].filter(([name]) => isMatch(key, name, { anchor: 'start' }))
+  return found.map(([, value]) => value)
 }
 
 export const TABLE_LOOKUPS = { csvfile, ini } satisfies Record<string, Lookup>

@@ -94,6 +94,18 @@ function renderTemplate({ source, origin }: Template, context: TemplateContext):
   })
 }
 
+/**
+ * As `render`, but the value of a template that is one expression may be or hold an Undefined.
+ * Throws TEMPLATE_UNDEFINED only where one is used.
+ */
+export function renderPartly(template: Template, context: TemplateContext): Value {
+  if (template instanceof Sealed) return render(template, context)
+  const { source, origin } = template
+  return perform(source, 'template', origin, context, (program, frame) =>
+    program.value === undefined ? render(template, context) : program.value(frame),
+  )
+}
+
 /** The text of a template file; Unknown when anything in it is. */
 export function renderFile(
   source: string,

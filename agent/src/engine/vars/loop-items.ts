@@ -12,7 +12,7 @@ import {
   type Value,
 } from '../../shared/value/value.ts'
 import type { Task } from '../playbook/model.ts'
-import { evaluate, render } from '../template/template.ts'
+import { evaluate, render, renderPartly } from '../template/template.ts'
 import { judge } from './render-keyword.ts'
 import type { VariableScope } from './scope.ts'
 
@@ -57,8 +57,20 @@ function itemsOf(
 
 /** A candidate of first_found that needs an undefined variable is skipped. */
 function candidates(written: Value, scope: VariableScope): Value {
-  const name = written instanceof Template ? /^\{\{\s*(\w+)\s*\}\}$/.exec(written.source) : null
-  return definedPart(name?.[1] ? scope.lookup(name[1]) : scope.renderMembers(written)) ?? []
+  return definedPart(partlyRendered(written, scope)) ?? []
+}
+
+function partlyRendered(written: Value, scope: VariableScope): Value {
+  if (Array.isArray(written)) return written.map((item) => partlyRendered(item, scope))
+  if (isDict(written)) {
+    return new Map([...written].map(([key, item]) => [key, partlyRendered(item, scope)]))
+  }
+  try {
+    return written instanceof Template ? renderPartly(written, scope.context) : written
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== 'TEMPLATE_UNDEFINED') throw error
+    return new Undefined(error.message)
+  }
 }
 
 /** The name under which the terms of with_* go into their lookup. */

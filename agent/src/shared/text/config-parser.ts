@@ -19,6 +19,8 @@ export interface ConfigDialect {
   readonly isCaseKept?: boolean
   /** A `;` after white space starts a comment, as in ansible.cfg. */
   readonly hasInlineComments?: boolean
+  /** Called for a name that its section already has. */
+  readonly onDuplicate?: (name: string, at: Position) => void
 }
 
 /** Every section also has the entries of this one. */
@@ -65,6 +67,7 @@ export function parseConfig(text: string, file: string, dialect: ConfigDialect):
     const written = split < 0 ? line : line.slice(0, split).trimEnd()
     const name = dialect.isCaseKept === true ? written : written.toLowerCase()
     const value = split < 0 ? null : line.slice(split + 1).trimStart()
+    if (section.has(name)) dialect.onDuplicate?.(name, at)
     section.set(name, { value, at })
     if (value !== null) open = { name, indent, at, value, blankLines: 0 }
   }
