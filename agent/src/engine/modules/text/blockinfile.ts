@@ -1,7 +1,6 @@
 // blockinfile: several lines of a file between two lines that mark them as ours.
 import * as z from 'zod'
 import { compileRegex, matchAll } from '../../template/runtime/regex.ts'
-import { splitFlags } from '../../template/runtime/regex-syntax.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
 import { bool, choice, path, text } from '../common/params.ts'
 import {
@@ -123,7 +122,7 @@ function placeOf(params: Params, lines: readonly string[], before: string): numb
   if (pattern === 'EOF' && params.insertbefore === undefined) return lines.length
   const isAfter = params.insertafter !== undefined
   const regex = compileRegex(own(pattern), { ascii: true })
-  if (splitFlags(pattern)[0].includes('m')) {
+  if (regex.multiline) {
     const match = matchAll(regex, before, 1)[0]
     if (match === undefined) return lines.length
     const above = before.slice(0, match.index + (isAfter ? match.text.length : 0))
