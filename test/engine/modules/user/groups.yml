@@ -23,3 +23,11 @@
 - name: refuses umask with local
   params: { name: ada, umask: "077", local: true }
   expect: { status: failed, message: "'umask' can not be used with 'local'" }
+- name: predicts that its own group goes with an account
+  params: { name: ada, state: absent }
+  state: *ada
+  expect: { status: changed, after: { groups: { ada: null } } }
+- name: predicts that its own group stays when it has another member
+  params: { name: ada, state: absent }
+  state: { users: { ada: {} }, groups: { ada: { members: [bob] } } }
+  expect: { status: changed, after: { groups: { ada: { gid: 1000 } } } }

@@ -1,6 +1,7 @@
 // user: accounts of the host. A password is a hash, and goes to the host on standard input of
 // chpasswd, never as an argument.
 import * as z from 'zod'
+import { Unknown } from '../../../shared/value/value.ts'
 import { quoteWords } from '../../connection/quote.ts'
 import type { Change } from '../../host/change.ts'
 import type { Host, UserState } from '../../host/host.ts'
@@ -82,7 +83,7 @@ export const user = defineModule({
     append: true
     shell: /bin/bash`,
   probe: async (params, { host }) => {
-    if (params.state === 'absent') return remove(params, known(await host.user(params.name)))
+    if (params.state === 'absent') return remove(params, host)
     const refused = refuse(params)
     if (refused !== undefined) return { failure: refused }
     const likelyHome = params.home ?? `/home/${params.name}`
@@ -164,12 +165,18 @@ function fields(params: Params, state: UserState): Record<string, unknown> {
   }
 }
 
-function remove(params: Params, state: UserState | null): Outcome {
+async function remove(params: Params, host: Host): Promise<Outcome> {
+  const [found, group] = await Promise.all([host.user(params.name), host.group(params.name)])
+  const state = known(found)
   const result = { name: params.name, state: 'absent', force: params.force, remove: params.remove }
   if (state === null) return { result: { name: params.name, state: 'absent' } }
   const flags = [...(params.force ? ['-f'] : []), ...(params.remove ? ['-r'] : [])]
+  // userdel also removes the account's own group, unless that has other members.
+  const own = group instanceof Unknown || group?.gid !== state.gid ? undefined : group
+  const isGroupRemoved = own?.members.every((member) => member === params.name) === true
   const effects: Change['effects'] = [
     { kind: 'user', name: params.name, state: null },
+    ...(isGroupRemoved ? [{ kind: 'group', name: params.name, state: null } as const] : []),
     ...(params.remove ? [{ kind: 'absent', path: state.home } as const] : []),
   ]
   const script = quoteWords(['userdel', ...flags, '--', params.name])
