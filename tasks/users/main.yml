@@ -55,8 +55,8 @@
     expires: "{{ item.ends if item.marker else omit }}"
     umask: '077'
     home: "{{ '/shared/home/' ~ item.name if users_are_shared and not item.home else omit }}"
-    # The role shared makes a home there, once the folder is mounted.
-    create_home: "{{ not (item.home.startswith('/shared/') if item.home else users_are_shared) }}"
+    # The role shared makes a home there, once the folder is mounted. A home elsewhere may be on a mount too.
+    create_home: "{{ item.home.startswith('/home/') if item.home else not users_are_shared }}"
   loop: "{{ users_found.differing }}"
   loop_control: {label: "{{ item.name }}"}
 
