@@ -1,10 +1,12 @@
-// archive, synchronize, fetch, ACLs and large transfers on real files of this machine.
+// File modules on real files of this machine, where the oracle's cases of one task do not suffice.
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from '../../../harness.ts'
 import { afterTasks, runTasks } from '../../playbook/by-hand.ts'
+import { command } from '../../playbook/local.ts'
 
 const test = suite('engine/modules/common/trees', { timeoutMs: 120_000 })
 
@@ -88,6 +90,22 @@ test('fetch is skipped by check_mode: true', async () => {
   const task = { fetch: { src: '{{ folder }}/site/a', dest: 'got', flat: true }, check_mode: true }
   const { statuses, stdout } = await afterTasks([task], 'test -e got || echo none', { files })
   assert.deepEqual([statuses, stdout], [['skipped'], 'none'])
+})
+
+test('a plan with recurse can be applied', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'cluster-os-recurse-'))
+  try {
+    const [play, plan] = [join(folder, 'play.yml'), join(folder, 'play.plan')]
+    const tasks = [{ file: { path: join(folder, 'tree'), recurse: true, mode: 'go=' } }]
+    writeFileSync(play, JSON.stringify([{ hosts: 'all', gather_facts: false, tasks }]))
+    mkdirSync(join(folder, 'tree/sub'), { recursive: true, mode: 0o755 })
+    await command(['plan', play, '-i', 'h,', '-c', 'local', '-o', plan])
+    const { exitCode, stdout, stderr } = await command(['apply', plan])
+    assert.equal(exitCode, 0, stdout + stderr)
+    assert.equal(statSync(join(folder, 'tree/sub')).mode & 0o777, 0o700)
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
 })
 
 const large = {
