@@ -34,7 +34,7 @@ export interface Comparison {
 }
 
 const NAME = /\[([^\]]+:\d+(?:#\d+)?)\](!?)/
-const ABORT_CODES = [65, 70, 124]
+const ABORT_CODES = [65, 70]
 
 const eventsIn = (file: string): Event[] =>
   readFileSync(file, 'utf8')

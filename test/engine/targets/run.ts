@@ -13,6 +13,7 @@ import { callsOf, ROLE_PLAYBOOK, WEB_TARGETS } from './targets.ts'
 const BASE = 'debian13-targets'
 const CALL_LIMIT_SECONDS = 3000
 const EXIT_LOAD_ERROR = 65
+const EXIT_TIMEOUT = 124
 const RESULTS = 'results.jsonl'
 
 const INVENTORY = `[testgroup]
@@ -96,6 +97,7 @@ async function runTarget(
       let ran = await call()
       while (ran.exitCode === EXIT_LOAD_ERROR && replaceRefused(ran.stderr, localPath))
         ran = await call()
+      if (ran.exitCode === EXIT_TIMEOUT) throw new Error(`${command} took too long`)
       const end = { event: 'exit', code: ran.exitCode, stderr: ran.stderr }
       results += `${ran.stdout}\n${JSON.stringify(end)}\n`
     }

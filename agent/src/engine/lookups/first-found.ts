@@ -44,16 +44,18 @@ function readTerms(call: LookupCall): { candidates: string[]; isOptional: boolea
 
 export function firstFound(call: LookupCall): Value {
   const { candidates, isOptional } = readTerms(call)
-  // Ansible looks in the folder that suits the action alone; the others come after it here.
+  // Ansible looks in the folder that suits the action alone. Here the others are a last resort.
   const own = /template/.test(call.action)
     ? 'templates'
     : /var/.test(call.action)
       ? 'vars'
       : 'files'
-  const kinds = [own, 'files', 'templates', 'vars', 'tasks']
-  for (const name of candidates) {
-    const found = kinds.map((kind) => call.find(name, kind)).find((path) => path !== undefined)
-    if (found !== undefined) return [call.guarded(name, found)]
+  const suited = call.action.endsWith('_tasks') ? [own, 'tasks'] : [own]
+  for (const kinds of [suited, ['files', 'templates', 'vars', 'tasks']]) {
+    for (const name of candidates) {
+      const found = kinds.map((kind) => call.find(name, kind)).find((path) => path !== undefined)
+      if (found !== undefined) return [call.guarded(name, found)]
+    }
   }
   if (isOptional) return []
   throw new ClusterError('FILE_UNREADABLE', 'first_found found none of its files', {

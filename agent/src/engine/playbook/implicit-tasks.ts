@@ -89,7 +89,7 @@ export function argumentsTask(role: RoleSource, inherited: Inherited): Task | un
 function contextOf({ role }: RoleSource, entryPoint: string): Value {
   return new Map<Value, Value>([
     ['type', 'role'],
-    ['name', role.name],
+    ['name', role.collection === null ? role.name : role.name.replace(/^.*\./, '')],
     ['argument_spec_name', entryPoint],
     ['path', role.folder],
   ])

@@ -1,0 +1,1 @@
+- include_tasks: "{{ lookup('first_found', ['special.yml', 'general.yml']) }}"
