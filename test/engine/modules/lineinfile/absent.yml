@@ -32,3 +32,7 @@
       status: failed,
       message: "one of line, search_string, or regexp is required with state=absent",
     }
+- name: leaves a device that a link leads to
+  params: { path: /etc/masked, line: a, state: absent }
+  state: { files: { /etc/masked: { target: /dev/null }, /dev/null: { type: char } } }
+  expect: { status: ok }

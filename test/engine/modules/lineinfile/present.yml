@@ -205,3 +205,7 @@
   params: { path: /etc/f, regexp: '', line: x }
   state: { files: { /etc/f: { content: "a\n" } } }
   expect: { status: changed, result: { warnings: [/regular expression is an empty string/] } }
+- name: puts no file in the place of a device
+  params: { path: /etc/masked, line: a }
+  state: { files: { /etc/masked: { target: /dev/null }, /dev/null: { type: char } } }
+  expect: { status: failed, message: /etc/masked is not a regular file }

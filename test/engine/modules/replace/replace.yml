@@ -60,3 +60,11 @@
   given: [{ copy: { content: "a\n", dest: /etc/new } }]
   params: { path: /etc/new, regexp: a, replace: b }
   expect: { status: changed, after: { files: { /etc/new: { content: "b\n" } } } }
+- name: refuses a bad escape in the replacement even where nothing matches
+  params: { path: /etc/f, regexp: nothing, replace: '\q' }
+  state: { files: { /etc/f: { content: "a\n" } } }
+  expect: { status: failed, message: /bad escape/ }
+- name: refuses a group that the pattern lacks even where nothing matches
+  params: { path: /etc/f, regexp: (nothing), replace: '\1\2' }
+  state: { files: { /etc/f: { content: "a\n" } } }
+  expect: { status: failed, message: /invalid group reference 2/ }

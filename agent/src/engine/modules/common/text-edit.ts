@@ -3,7 +3,12 @@
 
 import type { Unknown } from '../../../shared/value/value.ts'
 import type { FileState } from '../../host/host.ts'
-import { type AttributeParams, attributeFields, attributeParams } from './file-attributes.ts'
+import {
+  type AttributeParams,
+  asksAttributes,
+  attributeFields,
+  attributeParams,
+} from './file-attributes.ts'
 import { type ContentPlan, planContentBelow } from './file-content.ts'
 import type { ModuleContext, Outcome } from './module.ts'
 import { bool, text, unsafeWrites } from './params.ts'
@@ -41,6 +46,8 @@ export interface EditPlan {
 
 /** Plans the edit; folders above a new file are made as well. */
 export async function planEdit(context: ModuleContext, desired: DesiredEdit): Promise<EditPlan> {
+  const type = desired.state?.type ?? 'file'
+  if (type !== 'file' && type !== 'directory') return leaveSpecial(desired)
   const content = {
     path: desired.path,
     content: desired.content,
@@ -70,6 +77,14 @@ export async function planEdit(context: ModuleContext, desired: DesiredEdit): Pr
       result: { msg: words.join(' and ') },
     },
   }
+}
+
+/** Writing would put a file in the place of a device, such as the /dev/null of a masked unit. */
+function leaveSpecial(desired: DesiredEdit): EditPlan {
+  const isEdited = desired.content.length > 0 || asksAttributes(desired)
+  const failure = isEdited ? { failure: `${desired.path} is not a regular file` } : {}
+  const outcome = { ...failure, result: { msg: '' } }
+  return { outcome, isContentChanged: false, areAttributesOff: false, fields: {} }
 }
 
 async function isOff(

@@ -1,5 +1,6 @@
 // replace: every place of a file that a regular expression matches.
 import * as z from 'zod'
+import { ClusterError } from '../../../shared/errors.ts'
 import { decodeAs, encodeAs } from '../../../shared/text/codecs.ts'
 import { compileRegex, expand, type Match, matchAll } from '../../template/runtime/regex.ts'
 import { defineModule, known, type Outcome } from '../common/module.ts'
@@ -61,7 +62,10 @@ export const replace = defineModule({
       return { result: { msg: `${place}: ${sectionPattern(params)}`, rc: 0 } }
     }
     const flags = { multiline: true, ascii: isUtf8 && encoding === 'latin1' }
-    const matches = matchAll(compileRegex(own(params.regexp), flags), part.text)
+    const regex = compileRegex(own(params.regexp), flags)
+    const wrong = mistakeIn(own(params.replace), regex)
+    if (wrong !== undefined) return { failure: `Unable to process replace: ${wrong}` }
+    const matches = matchAll(regex, part.text)
     const fresh = substitute(part.text, matches, own(params.replace))
     const after = text.slice(0, part.start) + fresh + text.slice(part.start + part.text.length)
     const plan = await planEdit(context, {
@@ -107,6 +111,17 @@ function placeOfSection(match: Match, params: Params, own: (words: string) => st
   const skipped = (head?.index ?? 0) + (head?.text.length ?? 0)
   const start = match.text.indexOf(section, Math.min(skipped, match.text.length - section.length))
   return { start: match.index + start, text: section }
+}
+
+/** Python checks the replacement even where nothing matches, so it is tried on an empty match. */
+function mistakeIn(replacement: string, { source, flags }: RegExp): string | undefined {
+  try {
+    substitute('', matchAll(new RegExp(`|${source}`, flags), '', 1), replacement)
+    return undefined
+  } catch (error) {
+    if (error instanceof ClusterError) return error.message
+    throw error
+  }
 }
 
 function substitute(text: string, matches: readonly Match[], replacement: string): string {
