@@ -43,3 +43,12 @@
   given: mkdir in out; chown daemon out; echo a >in/a; tar -C in -cf a.tar .
   task: {unarchive: {src: "@/a.tar", dest: "@/out", owner: daemon}}
   fields: [owner]
+- name: a zip file with members from DOS, and a mode
+  given: &dos |
+    mkdir -p in/sub out; cd in; echo a >'a [1]'; echo b >B.TXT; echo c >sub/c; chmod 777 'a [1]'
+    zip -qr ../a.zip -nw 'a [1]' sub; zip -qk ../a.zip B.TXT
+  task: {unarchive: {src: "@/a.zip", dest: "@/out", remote_src: true, mode: "u+rwX,g-rwx,o=X"}}
+- name: a zip file with members from DOS, and one excluded
+  given: *dos
+  task: {unarchive: {src: "@/a.zip", dest: "@/out", remote_src: true, exclude: ["sub/*"], list_files: true}}
+  fields: [files]
