@@ -100,6 +100,21 @@ for (const [commit, entry] of Object.entries(RELEASES)) {
   })
 }
 
+test('a plan of 1ce03684 is applied, although the scripts of its changes are others now', async () => {
+  const place = project(
+    { file: { path: '{{ folder }}/new/deep', state: 'directory', mode: '0750' } },
+    { lineinfile: { path: '{{ folder }}/conf', line: 'two' } },
+    { file: { path: '{{ folder }}/conf', mode: '0600' } },
+  )
+  writeFileSync(join(place.folder, 'conf'), 'one\n')
+  const planned = await start(place, PLAN, { main: unpack('1ce03684', 'agent/src/bin/cli.ts') })
+    .ended
+  assert.equal(planned.code, 0, planned.out + planned.err)
+  const { code, err } = await call(place, APPLY)
+  assert.equal(code, 0, err)
+  assert.deepEqual(lines(place, 'conf'), ['one', 'two'])
+})
+
 test('a new plan covers even unused variables beside the imported playbook', async () => {
   const place = project()
   await call(place, PLAN)

@@ -159,11 +159,23 @@ function stepDifference(
     return { task, before: old?.name ?? NONE, now: fresh?.name ?? NONE }
   }
   if (old.status !== fresh.status) return { task, before: old.status, now: fresh.status }
-  if (canonical(old.intents) === canonical(fresh.intents)) return undefined
+  if (meaningOf(old) === meaningOf(fresh)) return undefined
   const [was, is] = [doings(old), doings(fresh)]
   if (was !== is) return { task, before: was, now: is }
   const ways = differences(old.intents, fresh.intents)
   return { task, before: worded(was, ways, 'before'), now: worded(is, ways, 'now') }
+}
+
+/** A change is known by its effects if it has any, as a later release may script them differently. */
+function meaningOf({ intents }: Step): string {
+  return canonical(
+    intents.map((intent) => ({
+      ...intent,
+      changes: intent.changes.map((each) =>
+        each.effects.length > 0 ? { ...each, digest: '' } : each,
+      ),
+    })),
+  )
 }
 
 interface Way {
