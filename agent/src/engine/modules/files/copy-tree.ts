@@ -96,7 +96,9 @@ export async function planHostTree(
   const { dest, owner, group } = params
   const root = src.endsWith('/') ? dest : posix.join(dest, posix.basename(src))
   const before = known(await host.stat(root, { follow: true }))
-  if (before !== null && !params.force) return { result: { dest, src, ...attributeFields(before) } }
+  if (before?.type === 'directory' && !params.force) {
+    return { result: { dest, src, ...attributeFields(before) } }
+  }
   const isFollowed = params.local_follow ?? false
   const entries = await entriesBelow(host, src, { levels: undefined, isFollowed })
   const tree = new TreePlan(params, context)

@@ -176,3 +176,6 @@
 - name: a file below a broken link
   given: echo a >a; ln -s gone l
   task: {copy: {src: "@/a", dest: "@/l/"}}
+- name: a tree of the host into a file with a slash, without force
+  given: mkdir src; echo a >src/a; echo b >out
+  task: {copy: {src: "@/src/", dest: "@/out/", remote_src: true, force: false}}
