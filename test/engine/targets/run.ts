@@ -23,7 +23,8 @@ const VARIABLES = '-e output_dir=/root/output -e httpbin_host=localhost'
 const ENVIRONMENT = 'HOME=/root LANG=C.UTF-8 OUTPUT_DIR=/root/output ANSIBLE_ROLES_PATH=/targets'
 
 const ANSIBLE = `ANSIBLE_PIPELINING=1 ANSIBLE_STDOUT_CALLBACK=results
-  ANSIBLE_CALLBACK_PLUGINS=/callbacks ANSIBLE_LIBRARY=/ansible/source/test/support/integration/plugins/modules
+  ANSIBLE_CALLBACK_PLUGINS=/callbacks
+ ANSIBLE_LIBRARY=/ansible/source/test/support/integration/plugins/modules
   python3 -c 'import sys; sys.path.insert(0, "/ansible/site"); from ansible.cli.playbook import main; main()'`.replaceAll(
   '\n',
   '',
@@ -31,7 +32,8 @@ const ANSIBLE = `ANSIBLE_PIPELINING=1 ANSIBLE_STDOUT_CALLBACK=results
 const OURS = '/node /checkout/agent/src/bin/cli.ts run --no-lease --output jsonl'
 
 const WEB_SERVER = `cd /usr/local/share/ca-certificates
-  openssl req -x509 -newkey rsa:2048 -nodes -keyout /root/web.key -out web.crt -subj /CN=localhost \\
+  openssl req -x509 -newkey rsa:2048 -nodes -keyout /root/web.key -out web.crt \
+-subj /CN=localhost \\
     -addext subjectAltName=DNS:localhost
   update-ca-certificates
   gunicorn -D -b localhost:80 httpbin:app

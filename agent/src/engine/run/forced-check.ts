@@ -2,9 +2,6 @@
 // nor a dry run's picture of it, and in a real run its result is never unknown.
 
 import { type Dict, findUnknown, isDict, Unknown, type Value } from '../../shared/value/value.ts'
-import { CheckModeHost, OverlayState } from '../host/check-mode-host.ts'
-import type { Host } from '../host/host.ts'
-import { Taints } from '../host/taint.ts'
 import type { Module, Outcome } from '../modules/common/module.ts'
 import type { Task } from '../playbook/model.ts'
 import { keywordTruth } from '../vars/render-keyword.ts'
@@ -17,15 +14,6 @@ const REAL_RUN: ReadonlyMap<string, Value> = new Map([['ansible_check_mode', fal
 /** Whether the task is in check mode even in a real run. */
 export function isForcedCheck(task: Task, scope: VariableScope): boolean {
   return task.keywords.has('check_mode') && keywordTruth(task, 'check_mode', scope.with(REAL_RUN))
-}
-
-/** The host with all that is planned so far. What is planned on it stays with it. */
-export function scratchHost(base: Host, state: OverlayState): CheckModeHost {
-  const parts = Object.entries(state).map(([name, part]: [string, unknown]): [string, unknown] => [
-    name,
-    part instanceof Map ? new Map(part) : part instanceof Taints ? part.copy() : part,
-  ])
-  return new CheckModeHost(base, Object.assign(new OverlayState(), Object.fromEntries(parts)))
 }
 
 /** The result of a command that is not run. */

@@ -11,7 +11,7 @@ import type { Host } from '../../host/host.ts'
 import { NearHost } from '../../host/local-host.ts'
 import { RealHost } from '../../host/remote-host.ts'
 import { Session, type SessionLease } from '../../host/session.ts'
-import { scratchHost } from '../forced-check.ts'
+import { scratchHost } from '../../host/scratch-host.ts'
 
 /** How a task reaches its host. */
 export interface Reach {
