@@ -17,11 +17,13 @@ const NUL = "'AA==' | b64decode"
 
 /** Each is valid in one place and wrong in most. */
 const SAMPLES = [
-  ...['none', 'true', '0', '-1', '2.5', '10 ** 30', "'nan' | float", "'inf' | float"],
-  ...["''", "'a'", "'('", "'%'", NUL, "'\\ud800'", "'constructor'", "'192.0.2.1/24'"],
-  ...['[]', '[none]', "[[1], 'a']", '{}', "{1: none, 'a': [1]}", 'day', 'day - day', 'omit'],
-  ...['range', 'nothing', '[nothing]'],
-].map((sample) => `(${sample})`)
+  ['none', 'true', '0', '-1', '2.5', '10 ** 30', "'nan' | float", "'inf' | float"],
+  ["''", "'a'", "'('", "'%'", NUL, "'\\ud800'", "'constructor'", "'192.0.2.1/24'"],
+  ['[]', '[none]', "[[1], 'a']", '{}', "{1: none, 'a': [1]}", 'day', 'day - day', 'omit'],
+  ['range', 'nothing', '[nothing]'],
+]
+  .flat()
+  .map((sample) => `(${sample})`)
 
 /** Inputs that get past the first check of most filters, so that their arguments are read. */
 const INPUTS = ["'a'", "'192.0.2.1/24'", '7', "[{'a': [1]}]", "{'a': 1}"].map((each) => `(${each})`)

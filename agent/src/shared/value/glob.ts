@@ -25,9 +25,8 @@ export function hasWildcard(text: string): boolean {
 
 /** A range that ends before it begins holds nothing, as in Python. */
 function setSource(isNegated: boolean, set: string): string {
-  const code = (character: string): number => character.codePointAt(0) ?? 0
   const members = set.replaceAll(/([^])(?:-([^]))?/gu, (_, from: string, to: string = from) => {
-    const [low, high] = [code(from), code(to)]
+    const [low, high] = [from.codePointAt(0) ?? 0, to.codePointAt(0) ?? 0]
     return low <= high ? `\\u{${low.toString(16)}}-\\u{${high.toString(16)}}` : ''
   })
   return `[${isNegated ? '^' : ''}${members}]`

@@ -18,12 +18,12 @@ import { CallableObject, TemplateObject } from '../runtime/objects.ts'
 import { NamedTuple } from '../runtime/operators.ts'
 import { indexOf } from '../runtime/slice.ts'
 import { characters, isAscii } from '../runtime/text.ts'
-import { timeMember } from '../time/members.ts'
 import { dictMethods } from './dict.ts'
 import { listMethods, tupleMethods } from './list.ts'
 import type { Method, Methods } from './method.ts'
 import { numberMethods } from './number.ts'
 import { textMethods } from './text.ts'
+import { timeMember } from './time.ts'
 
 const NONE: Methods = new Map()
 

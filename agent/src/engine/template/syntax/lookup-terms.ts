@@ -9,7 +9,7 @@ const LOOKUP_NAMES = new Set(['lookup', 'query', 'q'])
 
 /** `parse` makes an expression of a template's text. */
 export function embedLookupTerms(root: Node, parse: (text: string) => Node): void {
-  for (const node of [...walk(root)]) {
+  for (const node of walk(root)) {
     if (node.typename !== 'FunCall') continue
     const { name, args } = node as Nodes.CallNode
     if (name.typename !== 'Symbol' || !LOOKUP_NAMES.has((name as Nodes.SymbolNode).value)) continue
@@ -28,9 +28,8 @@ function embedded(node: Node, parse: (text: string) => Node): Node {
     const pair = node as Nodes.PairNode
     pair.value = embedded(pair.value, parse)
   } else if (node.typename === 'InlineIf') {
-    const choice = node as Nodes.InlineIfNode
-    choice.body = embedded(choice.body, parse)
-    choice.else_ &&= embedded(choice.else_, parse)
+    const { body, else_: last } = node as Nodes.InlineIfNode
+    Object.assign(node, { body: embedded(body, parse), else_: last && embedded(last, parse) })
   }
   return node
 }

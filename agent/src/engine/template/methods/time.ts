@@ -9,12 +9,19 @@ import {
   zoneSuffix,
 } from '../../../shared/value/time.ts'
 import { float, type Timestamp, type Value } from '../../../shared/value/value.ts'
-import { asText, intOr, textOr } from '../filters/arguments.ts'
 import { ContextCallable } from '../runtime/objects.ts'
 import { namedTuple } from '../runtime/operators.ts'
-import { type Arg, bind } from '../runtime/plugin.ts'
-import { instantOf, isoWeek, makeTimestamp, newYear, weekdayOf, type ZoneAt } from './calendar.ts'
-import { formatTimestamp } from './strftime.ts'
+import { bind } from '../runtime/plugin.ts'
+import {
+  instantOf,
+  isoWeek,
+  makeTimestamp,
+  newYear,
+  weekdayOf,
+  type ZoneAt,
+} from '../time/calendar.ts'
+import { formatTimestamp } from '../time/strftime.ts'
+import { intArg, textArg } from './method.ts'
 
 interface Subject {
   readonly time: Timestamp
@@ -24,7 +31,7 @@ interface Subject {
 
 interface TimeMethod {
   readonly params?: string
-  readonly run: (subject: Subject, args: Arg[]) => Value
+  readonly run: (subject: Subject, args: Value[]) => Value
 }
 
 const DATE_FIELDS = ['year', 'month', 'day'] as const
@@ -39,17 +46,17 @@ const TIMESPECS: ReadonlyMap<string, number> = new Map([
   ['microseconds', 15],
 ])
 
-function isoformat({ time, fields }: Subject, [separator, timespec]: Arg[]): string {
-  const asked = textOr(timespec, 'auto')
+function isoformat({ time, fields }: Subject, args: Value[]): string {
+  const asked = textArg(args, 1, 'auto')
   const auto = fields.microsecond === 0 ? 'seconds' : 'microseconds'
   const length = TIMESPECS.get(asked === 'auto' ? auto : asked)
   if (length === undefined) throw typeError(`unknown timespec '${asked}'`)
   const clock = formatTimestamp('%T.%f', time).slice(0, length)
-  return time.text.slice(0, 10) + textOr(separator, 'T') + clock + zoneSuffix(fields.offsetMinutes)
+  return time.text.slice(0, 10) + textArg(args, 0, 'T') + clock + zoneSuffix(fields.offsetMinutes)
 }
 
-function replace({ time, fields }: Subject, args: Arg[]): Timestamp {
-  const given = ALL_FIELDS.map((name, index) => [name, intOr(args[index], fields[name])] as const)
+function replace({ time, fields }: Subject, args: Value[]): Timestamp {
+  const given = ALL_FIELDS.map((name, index) => [name, intArg(args, index, fields[name])] as const)
   const zone = args[ALL_FIELDS.length]
   if (zone !== undefined && zone !== null) throw typeError('tzinfo can only be replaced by none')
   const offsetMinutes = zone === null ? undefined : fields.offsetMinutes
@@ -66,8 +73,7 @@ function toLocalZone({ fields, zoneAt }: Subject): Timestamp {
 const DATE_METHODS: Readonly<Record<string, TimeMethod>> = {
   strftime: {
     params: 'format',
-    run: ({ time, zoneAt }, [format]) =>
-      formatTimestamp(asText(format, 'the format'), time, zoneAt),
+    run: ({ time, zoneAt }, args) => formatTimestamp(textArg(args, 0), time, zoneAt),
   },
   ctime: { run: ({ time }) => formatTimestamp('%c', time) },
   isoformat: { run: ({ time }) => time.text },
@@ -107,6 +113,6 @@ export function timeMember(time: Timestamp, name: string): Value | undefined {
   if (method === undefined) return undefined
   return new ContextCallable(name, (args, kwargs, context) => {
     const { bound } = bind(`${name}()`, method.params ?? '', args, kwargs)
-    return method.run({ time, fields, zoneAt: context?.zone }, bound)
+    return method.run({ time, fields, zoneAt: context?.zone }, bound as Value[])
   })
 }
