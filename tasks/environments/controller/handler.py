@@ -21,7 +21,7 @@ from cluster_os.progress import size_text
 from cluster_os.system import Failure
 from cluster_os.wire import uid_of
 
-from . import agent, own
+from . import agent, own, stick
 from .build_limits import has_expired
 from .cluster import Cluster, Peer
 from .common import ANY_PLATFORM, PLATFORM, RUN, STATE, VERSION
@@ -269,7 +269,8 @@ class Handler:
         last = name.partition("/")[2]
         with own.stored_records() as stored:
             versions = stored[name]["versions"] if name in stored else []
-            if not versions and last in cluster.configured:
+            of_stick = {key.partition("/")[0] for key in stick.of_site()}
+            if not versions and (last in cluster.configured or last in of_stick):
                 raise Refusal(f"{last} belongs to the operator", "you can change only your own")
             if not versions:
                 noun = "data set" if OF_DATA in name else "environment"
