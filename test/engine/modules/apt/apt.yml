@@ -156,3 +156,34 @@
   params: { pkg: jq }
   state: { packages: { jq: "1" } }
   expect: { status: ok }
+- name: removes the installed packages that a pattern matches
+  params: { name: "libjq*", state: absent }
+  state: { packages: { jq: "1.7", libjq1: "1.7", libjq-dev: "1.7" } }
+  expect: { status: changed, changes: [remove libjq1 libjq-dev] }
+- name: refuses a minimum version
+  params: { name: "jq>=1.6", state: absent }
+  state: { packages: { jq: "1.7" } }
+  expect: { status: failed, message: "/a minimum version is not supported/" }
+- name: upgrades everything for the latest of *
+  params: { name: "*", state: latest }
+  state: { asks: [{ match: "-s -q upgrade", stdout: "Inst jq [1.6] (1.7 Debian)\n" }] }
+  expect: { status: changed, changes: [apt-get upgrade], again: changed }
+- name: leaves an exact version although a later one exists
+  params: { name: jq=1.6, state: latest }
+  state: { packages: { jq: "1.6" }, candidates: { jq: "1.7" } }
+  expect: { status: ok }
+- name: looks for the latest version in the default release
+  params: { name: jq, state: latest, default_release: backports }
+  state:
+    packages: { jq: "1.7" }
+    candidates: { jq: "1.7" }
+    asks: [{ match: "policy -t backports", stdout: "jq:\n  Candidate: 1.8\n" }]
+  expect: { status: changed, after: { packages: { jq: "1.8" } } }
+- name: upgrades after fetching the lists, although the old lists have nothing new
+  params: { upgrade: dist, update_cache: true }
+  state: { asks: [{ match: "-s -q dist-upgrade", stdout: "" }] }
+  expect: { status: changed, changes: [fetch the lists of packages, apt-get dist-upgrade], again: changed }
+- name: asks for the latest version after fetching the lists, and reports no change without one
+  params: { name: jq, state: latest, update_cache: true }
+  state: { packages: { jq: "1.7" }, candidates: { jq: "1.7" } }
+  expect: { status: ok, changes: [fetch the lists of packages, install jq] }

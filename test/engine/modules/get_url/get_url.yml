@@ -66,3 +66,7 @@
   params: { url: "ftp://h/tool", dest: /srv/d/f }
   state: { files: { /srv/d/f: { content: "old\n" } }, asks: [] }
   expect: { status: failed, message: /url must begin with http/ }
+- name: keeps the password of a URL out of its messages
+  params: { url: "http://ada:hidden@h/tool", dest: /srv/d/f }
+  state: { files: { /srv/d/x: { content: "" } }, asks: [{ match: "h/tool", stdout: "0 1 33 0 da39a3ee5e6b4b0d3255bfef95601890afd80709 d41d8cd98f00b204e9800998ecf8427e - e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855 -\n\nHTTP/1.1 404 Not Found\n" }] }
+  expect: { status: unknown, message: '/^http:..h.tool cannot be fetched/' }

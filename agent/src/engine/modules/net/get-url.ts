@@ -10,7 +10,15 @@ import { defineModule, known, type ModuleContext, type Outcome } from '../common
 import { bool, path, text, unsafeWrites } from '../common/params.ts'
 import { linesOf } from '../common/text-edit.ts'
 import { exchange, type HttpAnswer } from './http.ts'
-import { answerWords, checkUrl, httpParams, requestOf } from './http-params.ts'
+import {
+  answerWords,
+  checkUrl,
+  givenName,
+  httpParams,
+  nameOf,
+  requestOf,
+  shownUrl,
+} from './http-params.ts'
 
 const schema = z.object({
   ...httpParams,
@@ -58,7 +66,7 @@ export const getUrl = defineModule({
   ],
   probe: async (params, context) => {
     const refused = checkUrl(params.url)
-    if (refused !== undefined) return { failure: refused, result: { url: params.url } }
+    if (refused !== undefined) return { failure: refused, result: { url: shownUrl(params.url) } }
     const { host } = context
     const state = known(await host.stat(params.dest, { follow: true }))
     const isFolder = state?.type === 'directory'
@@ -108,7 +116,9 @@ async function wantedDigest(params: Params, context: ModuleContext): Promise<Dig
   if (answer.status !== 200) return refusedOutcome(params, context, answer)
   const digest = digestInList(answer.body.toString('utf8'), nameOf(params.url))
   if (digest === undefined) {
-    return { failure: `Unable to find a checksum for file '${nameOf(params.url)}' in '${value}'` }
+    return {
+      failure: `Unable to find a checksum for file '${nameOf(params.url)}' in '${shownUrl(value)}'`,
+    }
   }
   return { algorithm, digest }
 }
@@ -118,12 +128,7 @@ function digestInList(list: string, name: string): string | undefined {
   const rows = linesOf(list).map((line) => line.trim().split(/\s+/))
   if (rows.length === 1 && rows[0]?.length === 1) return rows[0][0]?.toLowerCase()
   const row = rows.find(([, file]) => file?.replace(/^[*.]?\/*/, '') === name)
-  return row?.[0]?.toLowerCase()
-}
-
-function nameOf(url: string): string {
-  const name = posix.basename(new URL(url).pathname)
-  return name === '' ? 'index.html' : name
+  return row?.[0]?.replaceAll(/\W/g, '').toLowerCase()
 }
 
 async function fetchFrom(
@@ -142,7 +147,7 @@ async function keep(params: Params, context: ModuleContext, state: FileState): P
     ...params,
     path: params.dest,
     content: Buffer.alloc(0),
-    source: params.url,
+    source: shownUrl(params.url),
     hasBackup: false,
     validate: undefined,
     isFollowed: true,
@@ -156,7 +161,7 @@ async function keep(params: Params, context: ModuleContext, state: FileState): P
     result: {
       ...attributeFields(plan.changes.length > 0 ? plan.after : state),
       dest: params.dest,
-      url: params.url,
+      url: shownUrl(params.url),
       msg: `file already exists${isOff ? ' but file attributes changed' : ''}`,
       elapsed: 0,
     },
@@ -201,7 +206,10 @@ async function download(
   if (wanted.digest !== undefined && wanted.digest !== answer.digest) {
     const words = `did not match ${wanted.digest}; it was ${answer.digest}.`
     const failure = `The checksum for ${params.dest} ${words}`
-    return dropping(context, answer, { failure, result: { dest: params.dest, url: params.url } })
+    return dropping(context, answer, {
+      failure,
+      result: { dest: params.dest, url: shownUrl(params.url) },
+    })
   }
   const file = isFolder ? posix.join(params.dest, givenName(answer)) : params.dest
   const desired = {
@@ -213,7 +221,7 @@ async function download(
       md5: answer.md5,
       sizeBytes: answer.sizeBytes,
     },
-    source: params.url,
+    source: shownUrl(params.url),
     hasBackup: params.backup,
     validate: undefined,
     isFollowed: true,
@@ -223,7 +231,7 @@ async function download(
   const there = isFolder ? known(await host.checksum(file, 'sha1')) : before
   const outcome = contentOutcome(desired, plan, {
     dest: file,
-    url: params.url,
+    url: shownUrl(params.url),
     status_code: answer.status,
     msg: answerWords(answer.reason, answer.headers.get('content-length')),
     checksum_src: answer.sha1,
@@ -257,28 +265,29 @@ function removal(file: string): string {
   return `rm -f -- '${file.replaceAll("'", `'\\''`)}'`
 }
 
-/** The server's own name for the file, without the folders that it may put before. */
-function givenName(answer: HttpAnswer): string {
-  const disposition = answer.headers.get('content-disposition') ?? ''
-  const named = /filename="?([^";]+)"?/i.exec(disposition)?.[1]
-  const name = posix.basename((named ?? nameOf(answer.url)).replaceAll('\\', '/'))
-  return name === '' || name === '.' || name === '..' ? 'index.html' : name
-}
-
 /** In check mode a server that an earlier task would start does not answer yet. */
-function refusedOutcome(params: Params, { host }: ModuleContext, answer: HttpAnswer): Outcome {
+function refusedOutcome(
+  params: Params,
+  { host, isForcedCheck }: ModuleContext,
+  answer: HttpAnswer,
+): Outcome {
   const response =
     answer.status < 0
       ? `Request failed: ${answer.error}`
       : `HTTP Error ${answer.status}: ${answer.reason}`
-  if (host.isOverlay) {
-    return { isChanged: new Unknown(`${params.url} cannot be fetched now: ${response}`, host.name) }
+  if (host.isOverlay && isForcedCheck !== true) {
+    return {
+      isChanged: new Unknown(
+        `${shownUrl(params.url)} cannot be fetched now: ${response}`,
+        host.name,
+      ),
+    }
   }
   return {
     failure: 'Request failed',
     result: {
       dest: params.dest,
-      url: params.url,
+      url: shownUrl(params.url),
       status_code: answer.status,
       response,
       elapsed: answer.elapsedSeconds,

@@ -1,4 +1,5 @@
 // The arguments that get_url and uri share, and the request that they make.
+import { posix } from 'node:path'
 import * as z from 'zod'
 import { fromPlain } from '../../../shared/value/plain-json.ts'
 import { str } from '../../../shared/value/python.ts'
@@ -28,7 +29,7 @@ export type HttpParams = z.output<z.ZodObject<typeof httpParams>>
 
 export function checkUrl(url: string): string | undefined {
   const isKnown = URL.canParse(url) && /^https?:$/.test(new URL(url).protocol)
-  return isKnown ? undefined : `url must begin with http:// or https://, not ${url}`
+  return isKnown ? undefined : `url must begin with http:// or https://, not ${shownUrl(url)}`
 }
 
 /** The part of a request that the shared arguments say. */
@@ -83,4 +84,22 @@ function basicAuthorization(user: string, password: string): readonly [string, s
 /** `OK (12 bytes)`, as Ansible formats a response. */
 export function answerWords(reason: string, length: string | undefined): string {
   return `${reason === '' ? 'OK' : reason} (${length ?? 'unknown'} bytes)`
+}
+
+/** The URL without its name and password, for results and messages. */
+export function shownUrl(url: string): string {
+  return url.replace(/^(\w+:\/\/)[^/?#]*@/, '$1')
+}
+
+export function nameOf(url: string): string {
+  const name = posix.basename(new URL(url).pathname)
+  return name === '' ? 'index.html' : name
+}
+
+/** The server's own name for the file, without the folders that it may put before. */
+export function givenName(answer: { url: string; headers: ReadonlyMap<string, string> }): string {
+  const disposition = answer.headers.get('content-disposition') ?? ''
+  const named = /filename="?([^";]+)"?/i.exec(disposition)?.[1]
+  const name = posix.basename((named ?? nameOf(answer.url)).replaceAll('\\', '/'))
+  return name === '' || name === '.' || name === '..' ? 'index.html' : name
 }

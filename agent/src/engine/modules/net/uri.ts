@@ -20,7 +20,7 @@ import {
 } from '../common/module.ts'
 import { bool, choice, int, path, raw, text, unsafeWrites, words } from '../common/params.ts'
 import { exchange, type Follow, type HttpAnswer } from './http.ts'
-import { answerWords, checkUrl, httpParams, requestOf } from './http-params.ts'
+import { answerWords, checkUrl, givenName, httpParams, requestOf, shownUrl } from './http-params.ts'
 import type { HttpRequest } from './http-script.ts'
 
 const schema = z.object({
@@ -84,7 +84,7 @@ export const uri = defineModule({
   ],
   probe: async (params, context) => {
     const refused = refuse(params)
-    if (refused !== undefined) return { failure: refused, result: { url: params.url } }
+    if (refused !== undefined) return { failure: refused, result: { url: shownUrl(params.url) } }
     const decided = await decide(params, context)
     if (decided !== undefined) return decided
     const body = await bodyOf(params, context)
@@ -284,7 +284,7 @@ function fieldsOf(params: Params, answer: HttpAnswer): Record<string, unknown> {
     status: answer.status,
     url: answer.url,
     msg: said,
-    redirected: answer.url !== params.url,
+    redirected: answer.url !== shownUrl(params.url),
     elapsed: answer.elapsedSeconds,
   }
 }
@@ -308,14 +308,13 @@ async function withFile(
   const { host } = context
   const dest = params.dest ?? ''
   const state = known(await host.stat(dest, { follow: true }))
-  const last = posix.basename(new URL(answer.url).pathname)
-  const file = state?.type === 'directory' ? posix.join(dest, last || 'index.html') : dest
+  const file = state?.type === 'directory' ? posix.join(dest, givenName(answer)) : dest
   const { keptAt, sha1, md5, sizeBytes } = answer
   const desired = {
     ...params,
     path: file,
     content: { path: keptAt, sha1, md5, sizeBytes },
-    source: params.url,
+    source: shownUrl(params.url),
     hasBackup: false,
     validate: undefined,
     isFollowed: true,

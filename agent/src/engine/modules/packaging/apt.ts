@@ -2,7 +2,7 @@
 // package as unknown.
 
 import * as z from 'zod'
-import { globPattern } from '../../../shared/value/glob.ts'
+import { globPattern, hasWildcard } from '../../../shared/value/glob.ts'
 import { quoteWord, quoteWords } from '../../connection/quote.ts'
 import type { Change, Effect } from '../../host/change.ts'
 import type { Host, PackageState } from '../../host/host.ts'
@@ -23,7 +23,11 @@ export const STATES = [
 ] as const
 
 export const aptSchema = z.object({
-  name: words().optional().describe('packages, each as name or name=version'),
+  name: words()
+    .optional()
+    .describe(
+      'packages, each as name or name=version; patterns to remove; * for the latest of all',
+    ),
   state: choice(STATES).default('present').describe('desired state of the packages'),
   update_cache: bool().optional().describe('run apt-get update first'),
   cache_valid_time: int()
@@ -96,6 +100,11 @@ interface DesiredPackage {
 
 export async function planApt(params: Params, context: ModuleContext): Promise<Outcome> {
   const { host } = context
+  if (params.state === 'latest' && params.name?.join() === '*') {
+    return planApt({ ...params, name: [], upgrade: 'safe' }, context)
+  }
+  const refusal = refusalOf(params)
+  if (refusal !== undefined) return { failure: refusal }
   const changes: Change[] = []
   const update = await planUpdate(params, host)
   if (update !== undefined) changes.push(update)
@@ -107,15 +116,17 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
     const hint = 'its lists may be missing or old: add update_cache: true; or check the name'
     return { failure: `No package matching '${todo.unknown[0]}' is available`, result: { hint } }
   }
-  const isRemoval = ['absent', 'removed'].includes(params.state)
-  const main = isRemoval
+  // The new lists may have later versions than those that apt knows now.
+  const maybe = update === undefined ? [] : todo.newest
+  const main = isRemoval(params)
     ? removal(params, todo.names)
-    : installation(params, todo.names, todo.versions)
+    : installation(params, [...todo.names, ...maybe], todo.versions)
   if (main !== undefined) changes.push(main)
   if (params.deb !== undefined)
     changes.push(...(await planDeb(params, params.deb, host, installed)))
-  changes.push(...(await planUpkeep(params, host)))
-  const isOnlyUpdate = changes.length === 1 && update !== undefined
+  changes.push(...(await planUpkeep(params, host, update !== undefined)))
+  const sure = changes.length - (maybe.length > 0 && todo.names.length === 0 ? 1 : 0)
+  const isOnlyUpdate = sure === 1 && update !== undefined
   return {
     changes,
     result: { cache_updated: update !== undefined },
@@ -125,9 +136,11 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
       const said = ran.at(-1)
       const stdout = said?.stdout.toString('utf8') ?? ''
       const stderr = said?.stderr.toString('utf8') ?? ''
-      return changes.length === 0 || isOnlyUpdate
+      const isUpgraded = maybe.length > 0 && /^[1-9]\d* upgraded, /m.test(stdout)
+      return changes.length === 0 || (isOnlyUpdate && !isUpgraded)
         ? {}
         : {
+            isChanged: true,
             result: {
               stdout,
               stderr,
@@ -139,36 +152,50 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
   }
 }
 
+const isRemoval = ({ state }: Params): boolean => state === 'absent' || state === 'removed'
+
+function refusalOf(params: Params): string | undefined {
+  const minimum = params.name?.find((name) => name.includes('>='))
+  return minimum && `a minimum version is not supported: ${minimum}`
+}
+
 function splitVersion(text: string): DesiredPackage {
   const [name = '', version] = text.split(/=(.*)/s)
   return { name, version }
 }
 
-/** What has to be installed or removed, and names that apt does not know. */
+/** What has to be installed or removed, names that apt does not know, and those that are latest. */
 async function select(
   params: Params,
   requested: readonly DesiredPackage[],
   installed: ReadonlyMap<string, PackageState>,
   host: Host,
 ) {
-  const isRemoval = ['absent', 'removed'].includes(params.state)
-  if (isRemoval) {
-    const names = requested.map(({ name }) => name).filter((name) => installed.has(bare(name)))
-    return { names, versions: new Map<string, string>(), unknown: [] }
+  const nothing = { names: [], versions: new Map<string, string>(), unknown: [], newest: [] }
+  if (isRemoval(params)) {
+    const names = requested.flatMap(({ name }) => {
+      if (!hasWildcard(name)) return installed.has(bare(name)) ? [name] : []
+      const pattern = globPattern(name)
+      return [...installed.keys()].filter((each) => pattern.test(each))
+    })
+    return { ...nothing, names }
   }
   const isLatest = params.state === 'latest'
   const open = requested.filter(({ name, version }) => {
     const state = installed.get(bare(name))
     if (state === undefined) return !params.only_upgrade
-    return isLatest || (version !== undefined && !versionMatches(version, state.version))
+    if (version === undefined) return isLatest
+    return !versionMatches(version, state.version) || (isLatest && hasWildcard(version))
   })
-  if (open.length === 0) return { names: [], versions: new Map<string, string>(), unknown: [] }
+  if (open.length === 0) return nothing
   const candidates = await candidatesOf(
     open.map(({ name }) => name),
+    params.default_release,
     host,
   )
   const names: string[] = []
   const unknown: string[] = []
+  const newest: string[] = []
   for (const { name, version } of open) {
     const candidate = candidates.get(name)
     const now = installed.get(bare(name))?.version
@@ -176,10 +203,12 @@ async function select(
       // Leave the decision to apt for a virtual package, or if the lists will be updated first.
       if (params.update_cache !== true && !(await isVirtual(name, host))) unknown.push(name)
     }
-    if (isLatest && now !== undefined && now === candidate) continue
-    names.push(version === undefined ? name : `${name}=${version}`)
+    const isNewest = isLatest && now !== undefined && now === candidate
+    const isFitting = version === undefined || versionMatches(version, now ?? '')
+    const list = isNewest && isFitting ? newest : names
+    list.push(version === undefined ? name : `${name}=${version}`)
   }
-  return { names, versions: candidates, unknown }
+  return { names, versions: candidates, unknown, newest }
 }
 
 function bare(name: string): string {
@@ -190,8 +219,13 @@ function versionMatches(desired: string, version: string): boolean {
   return globPattern(desired).test(version)
 }
 
-async function candidatesOf(names: readonly string[], host: Host): Promise<Map<string, string>> {
-  const answer = await host.ask(`LC_ALL=C apt-cache policy -- ${quoteWords(names)}`)
+async function candidatesOf(
+  names: readonly string[],
+  release: string | undefined,
+  host: Host,
+): Promise<Map<string, string>> {
+  const words = [...(release === undefined ? [] : ['-t', release]), '--', ...names]
+  const answer = await host.ask(`LC_ALL=C apt-cache policy ${quoteWords(words)}`)
   const candidates = new Map<string, string>()
   let current = ''
   for (const line of answer.stdout.toString('utf8').split('\n')) {
@@ -296,12 +330,12 @@ async function planDeb(
 }
 
 /** upgrade, autoremove and autoclean: apt is asked what it would do. */
-async function planUpkeep(params: Params, host: Host): Promise<Change[]> {
+async function planUpkeep(params: Params, host: Host, hasNewLists: boolean): Promise<Change[]> {
   const changes: Change[] = []
   const plan = async (verb: string): Promise<void> => {
     const answer = await host.ask(`LC_ALL=C apt-get -s -q ${verb}`, 120_000)
     const touched = [...answer.stdout.toString('utf8').matchAll(/^(Inst|Remv|Del) (\S+)/gm)]
-    if (touched.length === 0) return
+    if (touched.length === 0 && !(hasNewLists && verb.endsWith('upgrade'))) return
     const effects = touched.map(
       ([, action, name = '']): Effect => ({
         kind: 'package',
