@@ -98,7 +98,7 @@ export const deb822Repository = defineModule({
     return together([key.plan, file], {
       repo,
       dest,
-      ...(key.path === undefined ? {} : { key_filename: key.path }),
+      key_filename: key.path ?? null,
     })
   },
 })
