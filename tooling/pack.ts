@@ -98,7 +98,8 @@ async function render(template: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-recipe-'))
   try {
     const dest = join(folder, 'recipe.json')
-    const words = ['exec', 'all', '-i', 'localhost,', '-c', 'local', '-m', 'template', '-a']
+    // Several recipes are rendered at once, so none may lock this machine.
+    const words = 'exec all -i localhost, -c local --no-lease -m template -a'.split(' ')
     const task = JSON.stringify({ src: basename(template), dest })
     const main = join(ROOT, 'agent/src/bin/cli.ts')
     const env = { NODE_COMPILE_CACHE: join(ROOT, '.cache/compile'), ...process.env }

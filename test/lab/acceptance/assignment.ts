@@ -31,7 +31,7 @@ async function nbgrader(lab: ServicesLab, page: Page, ...commands: string[]): Pr
   await page.locator('.xterm-screen').click()
   await page.keyboard.type(`(${line}) >~/log 2>&1; echo $? >~/code\n`)
   // The growing log counts as progress: grading takes minutes on a busy machine.
-  await untilThere(lab.node, 'test -s ~ada/code || { tail -n 1 ~ada/log; sleep 1; false; }')
+  await untilThere(lab.node, 'test -s ~ada/code || { tail -1 ~ada/log >&2; ! sleep 1; }')
   const log = await lab.node.read('cat ~ada/log')
   assert.equal(await lab.node.read('cat ~ada/code; rm ~ada/code'), '0', log)
   return log

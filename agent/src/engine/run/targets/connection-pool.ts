@@ -10,8 +10,8 @@ import { CheckModeHost, OverlayState } from '../../host/check-mode-host.ts'
 import type { Host } from '../../host/host.ts'
 import { NearHost } from '../../host/local-host.ts'
 import { RealHost } from '../../host/remote-host.ts'
-import { Session, type SessionLease } from '../../host/session.ts'
 import { scratchHost } from '../../host/scratch-host.ts'
+import { Session, type SessionLease } from '../../host/session.ts'
 
 /** How a task reaches its host. */
 export interface Reach {
