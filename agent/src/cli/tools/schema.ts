@@ -132,7 +132,8 @@ function roleSchema(): Schema {
 function taskSchema(): Schema {
   const actions: { [name: string]: Schema } = {}
   for (const module of MODULES.values()) {
-    for (const name of spellingsOf(module.name)) actions[name] = moduleSchema(module)
+    const names = module.name === 'setup' ? ['setup', 'gather_facts'] : [module.name]
+    for (const name of names.flatMap(spellingsOf)) actions[name] = moduleSchema(module)
   }
   for (const action of PLAY_ACTIONS.values()) {
     for (const prefix of ['', 'ansible.builtin.', 'ansible.legacy.']) {
