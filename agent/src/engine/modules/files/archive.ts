@@ -69,7 +69,8 @@ export const archive = defineModule({
     dest: /var/backups/nginx.tar.gz`,
   notes: ['The host needs GNU tar and the compressor, or python3 for zip.'],
   probe: async (params, { host }): Promise<Outcome> => {
-    if (host.isPlanned(params.path)) {
+    // A pattern may match whatever is planned in its folder.
+    if (host.isPlanned(params.path.map((each) => each.replace(/[^/]*[*?[].*/s, '')))) {
       return { isChanged: new Unknown('this run changes the files that are packed', host.name) }
     }
     const excluded = await expand(host, params.exclude_path)
