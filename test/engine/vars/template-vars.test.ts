@@ -31,7 +31,7 @@ async function seen(task: object, ...args: string[]): Promise<string[]> {
     args,
     plays: [
       {
-        vars: { header: '# {{ ansible_managed }}', ansible_managed: 'of the play' },
+        vars: { header: '# {{ ansible_managed }}' },
         tasks: [
           { name: 'folder', debug: { msg: '{{ playbook_dir }}' } },
           task,
@@ -66,6 +66,11 @@ test('what the template sees wins over variables of the same name', async () => 
   assert.deepEqual(lines, expected('t.j2', 'FOLDER/out'))
 })
 
+test('a variable ansible_managed wins over the setting, as in ansible-core 2.19', async () => {
+  const lines = await seen({ template: { src: 't.j2', dest } }, '-e', 'ansible_managed=mine')
+  assert.deepEqual(lines.slice(0, 2), ['mine', '# mine'])
+})
+
 const copy = (call: string): object => ({ copy: { content: `{{ lookup(${call}) }}`, dest } })
 
 test('a template of a lookup goes nowhere, and its own variables win', async () => {
@@ -76,7 +81,8 @@ test('a template of a lookup goes nowhere, and its own variables win', async () 
 
 test('elsewhere the names are variables like all others', async () => {
   const names = '{{ ansible_managed }} {{ template_path | default("none") }}'
-  assert.deepEqual(await seen({ copy: { content: names, dest } }), ['of the play none'])
+  const lines = await seen({ copy: { content: names, dest } }, '-e', 'ansible_managed=mine')
+  assert.deepEqual(lines, ['mine none'])
 })
 
 test.run()
