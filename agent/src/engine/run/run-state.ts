@@ -242,9 +242,7 @@ export class World {
     owner: string
     own: VariableScope
   }): Reach {
-    const { inventory, connection } = this.options
-    const isInInventory = inventory.hosts.has(options.host)
-    return reachOf({ ...options, isInInventory, defaults: connection })
+    return reachOf({ ...options, defaults: this.options.connection })
   }
 
   #magic(

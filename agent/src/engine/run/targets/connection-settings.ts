@@ -7,7 +7,6 @@ import { OMIT } from '../../../shared/value/value.ts'
 import { splitWords } from '../../connection/shell-split.ts'
 import type { SshRequest } from '../../connection/ssh-options.ts'
 import type { Become } from '../../connection/transport.ts'
-import { LOCAL_NAMES } from '../../inventory/inventory.ts'
 import type { Task } from '../../playbook/model.ts'
 import { isYes, keywordText, keywordTruth } from '../../vars/render-keyword.ts'
 import type { VariableScope } from '../../vars/scope.ts'
@@ -64,7 +63,6 @@ export interface ConnectionDefaults {
 export function reachOf(options: {
   host: string
   owner: string
-  isInInventory: boolean
   task: Task
   scope: VariableScope
   own: VariableScope
@@ -79,11 +77,7 @@ export function reachOf(options: {
     return undefined
   }
   const keyword = (name: string): string | undefined => keywordText(task.keywords.get(name), own)
-  const isImplicitLocal = !options.isInInventory && LOCAL_NAMES.has(host)
-  // As if the inventory had it with a variable of its own, which wins over keywords.
-  const implied = isImplicitLocal ? 'local' : undefined
-  const requested =
-    variable(REACH.connection) ?? implied ?? keyword('connection') ?? defaults.connection
+  const requested = variable(REACH.connection) ?? keyword('connection') ?? defaults.connection
   const port = variable(REACH.port) ?? keyword('port')
   const timeout = variable(REACH.timeout)
   const isChecked = variable(REACH.isHostKeyChecked)
