@@ -1,6 +1,7 @@
 // Goal: a plan says what a run would do and why, holds no secret, and is carried out as it stands
 // or refused. Method: plans of this machine, in folders of their own, through the command line.
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -56,6 +57,21 @@ test('a plan is applied, and the next one is empty', async () => {
     assert.equal(applied.exitCode, 0, applied.stderr)
     assert.equal(readFileSync(join(folder, 'a'), 'utf8'), 'x')
     assert.equal((await plan('--detailed-exitcode')).exitCode, 0)
+  })
+})
+
+test('a plan that unpacks an archive is applied, and so is the next, which is empty', async () => {
+  const unarchive = { src: 'a.tar', dest: '{{ folder }}/out', mode: '0700' }
+  await within({ tasks: [{ unarchive }] }, async ({ plan, apply, folder, write }) => {
+    write('a', 'x')
+    mkdirSync(join(folder, 'out'))
+    execFileSync('tar', ['-cf', 'a.tar', 'a'], { cwd: folder })
+    for (const code of [3, 0]) {
+      assert.equal((await plan('--detailed-exitcode')).exitCode, code)
+      const applied = await apply()
+      assert.equal(applied.exitCode, 0, applied.stdout + applied.stderr)
+      assert.equal(readFileSync(join(folder, 'out/a'), 'utf8'), 'x')
+    }
   })
 })
 

@@ -87,7 +87,7 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
 }
 
 function contextMaker(
-  { world, task, reach, scope, delegated }: ModuleAttempt,
+  { world, task, reach, scope, delegated, watch }: ModuleAttempt,
   host: Host,
 ): ModuleRun['makeContext'] {
   const { options, links, jobs } = world
@@ -104,6 +104,7 @@ function contextMaker(
     },
     at: task.at,
     isDelegated: delegated !== undefined,
+    isPlanned: watch !== undefined,
     environment: environmentOf(task, scope),
     isDiff: keywordTruth(task, 'diff', scope, options.isDiff),
     verbosity: options.verbosity,

@@ -169,6 +169,8 @@ export interface ModuleContext {
   readonly isDiff: boolean
   /** The task has `check_mode: true`, so no real run would carry it out. */
   readonly isForcedCheck?: boolean
+  /** A plan is being made or applied, so the outcome must be that which check mode predicts. */
+  readonly isPlanned?: boolean
   /** The host stands in for another one, by `delegate_to`. */
   readonly isDelegated?: boolean
   /** The task has `unsafe_writes: true`. */

@@ -114,7 +114,10 @@ export const unarchive = defineModule({
     ]
     const doubts = posix.isAbsolute(params.dest) ? {} : { warnings }
     const result = { ...common, ...attributeFields(dest), ...doubts }
-    return host.isOverlay ? predict(situation, result) : unpack(situation, result)
+    if (!host.isOverlay && context.isPlanned !== true) return unpack(situation, result)
+    const predicted = await predict(situation, result)
+    const isUnknown = predicted.isChanged instanceof Unknown
+    return isUnknown && !host.isOverlay ? unpack(situation, result) : predicted
   },
 })
 
@@ -172,6 +175,7 @@ function requestOf(params: Params, archive: Archive, source: string, uid: number
 function unpack(
   { params, context, request, content }: Situation,
   result: Record<string, unknown>,
+  effects: readonly Effect[] = [],
 ): Outcome {
   const { program } = request.archive
   const script = [
@@ -187,7 +191,7 @@ function unpack(
         summary: `unpack ${params.src} into ${params.dest}`,
         script,
         ...(content === undefined ? {} : { upload: content }),
-        effects: [],
+        effects,
       },
     ],
     result,
@@ -229,8 +233,7 @@ async function setMembers(
   context: ModuleContext,
   members: readonly string[],
 ): Promise<{ isChanged: boolean }> {
-  // Folders come last, as their new mode may close them.
-  const changes = (await planMembers(params, context, members)).toReversed()
+  const changes = await planMembers(params, context, members)
   for (let at = 0; at < changes.length; at += CHANGES_PER_SCRIPT) {
     const some = changes.slice(at, at + CHANGES_PER_SCRIPT)
     await context.host.apply({
@@ -258,7 +261,8 @@ async function planMembers(
     const { desired } = await planAttributes(host, file, state, params, false)
     if (desired !== undefined) changes.push(setAttributes(desired))
   }
-  return changes
+  // Folders come last, as their new mode may close them.
+  return changes.toReversed()
 }
 
 function memberPath(dest: string, name: string): string {
@@ -266,10 +270,8 @@ function memberPath(dest: string, name: string): string {
 }
 
 /** The same comparison as a question; the archive of the controller comes with it. */
-async function predict(
-  { params, context, request, content }: Situation,
-  result: Record<string, unknown>,
-): Promise<Outcome> {
+async function predict(situation: Situation, result: Record<string, unknown>): Promise<Outcome> {
+  const { params, context, request, content } = situation
   const { host } = context
   const isZip = request.archive.program === 'unzip'
   if (content !== undefined && (isZip || content.length > CHECKED_BYTES_MAX)) {
@@ -299,11 +301,7 @@ async function predict(
     return { changes: await planMembers(params, context, members), result: { ...result, ...files } }
   }
   const reason = new Unknown(`unpacked from ${params.src}`, host.name)
-  const effects: Effect[] = [{ kind: 'taint', words: paths, reason }]
-  return {
-    changes: [{ summary: `unpack ${params.src} into ${params.dest}`, script: 'exit 1', effects }],
-    result: { ...result, ...files },
-  }
+  return unpack(situation, { ...result, ...files }, [{ kind: 'taint', words: paths, reason }])
 }
 
 async function isAnyMissing({ host }: ModuleContext, paths: readonly string[]): Promise<boolean> {
