@@ -38,4 +38,4 @@
 
     - name: Remove the settings
       file: {path: "{{ shared_state }}/{{ item }}", state: absent}
-      loop: [users-v1.json, view.json]
+      loop: [users-v1.json, waiting-v1.json, view.json]

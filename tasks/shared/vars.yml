@@ -11,6 +11,8 @@ shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
 shared_is_nfs: "{{ role_settings.shared_nfs != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
+shared_has_leases: "{{ role_settings.shared_folder_leases and not shared_is_nfs }}"
+shared_compiler: "{{ ['gcc', 'libc6-dev'] if shared_has_leases else [] }}"
 shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
 # They keep the nodes' views of a file the same: docs/development/decisions/0029-coherent-homes.md.
@@ -52,5 +54,6 @@ shared_settings:
   accept_loss: "{{ role_settings.shared_accept_loss }}"
   abandon: "{{ role_settings.shared_abandon }}"
   mount_flags: "{{ [] if shared_is_nfs else shared_mount_flags }}"
+  folder_leases: "{{ shared_has_leases }}"
   nfs: "{{ role_settings.shared_nfs }}"
   nfs_options: "{{ role_settings.shared_nfs_options }}"

@@ -2,7 +2,7 @@
 import type { TestNode } from '../lab/nodes.ts'
 import { median, readSection, writeTable } from './report.ts'
 
-export type Pair = readonly [ours: number, peer: number]
+export type Pair = readonly [ours: number, peer: number, packets?: readonly [number, number]]
 
 export interface Row {
   readonly id: string
@@ -33,9 +33,13 @@ function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]):
     median(pairs.map(([, other]) => other)),
   ]
   const isMet = unit !== 'MB/s' ? ours / theirs <= target : ours / theirs >= target
-  const shown = (value: number): string => `${Number(value.toPrecision(3))} ${unit}`
+  const shown = (value: number, side: 0 | 1): string => {
+    const packets = pairs.flatMap((pair) => pair[2]?.[side] ?? [])
+    const sent = packets.length > 0 ? `, ${median(packets).toLocaleString('en')} packets` : ''
+    return `${Number(value.toPrecision(3))} ${unit}${sent}`
+  }
   const goal = `${unit !== 'MB/s' ? 'at most' : 'at least'} ${target.toFixed(2)}: ${isMet ? 'met' : 'missed'}`
-  return `| ${[id, title, shown(ours), peer, shown(theirs), (ours / theirs).toFixed(2), goal, pairs.length].join(' | ')} |`
+  return `| ${[id, title, shown(ours, 0), peer, shown(theirs, 1), (ours / theirs).toFixed(2), goal, pairs.length].join(' | ')} |`
 }
 
 /** Rows that were not measured keep their line. */

@@ -25,6 +25,11 @@ export async function untilSafe(cluster: Cluster, ...servers: readonly TestNode[
   })
 }
 
+/** Waits until each mount has its library, and the permission to cache folders. */
+export async function untilLeasing(nodes: readonly TestNode[]): Promise<void> {
+  for (const node of nodes) await untilThere(node, 'cat /run/cluster-os-shared/lease-until')
+}
+
 export const volumeIdOn = (node: TestNode): Promise<string> =>
   node.read('sed -n s/^volume-id=//p /var/lib/glusterd/vols/shared/info')
 

@@ -7,8 +7,10 @@ from typing import Any
 import decide
 import gluster
 import homes
+import leases
 import units
 from cluster_os.system import Waiting
+from cluster_os.view import Node
 from node import MOVING, NodeState, brick_folder, lacks_disk, overdue_servers, read_state
 from protection import Protection
 from space import listed
@@ -93,7 +95,10 @@ def has_lost_copy(view: View, state: NodeState) -> bool:
 
 
 def published(
-    view: View, health_of: Callable[[Volume], gluster.Health | None], protection: Protection
+    view: View,
+    health_of: Callable[[Volume], gluster.Health | None],
+    protection: Protection,
+    lease_blockers: list[Node],
 ) -> dict[str, Any]:
     if view.nfs:
         export = f"NFS export {view.nfs}: its server decides whether the files survive"
@@ -109,10 +114,12 @@ def published(
     is_stale = (
         state.local is not None and state.local.has_brick(view.address) and not state.is_server
     )
+    pid = units.running_pid()
     values: dict[str, Any] = {
         "volume": volume and asdict(volume),
         "server": state.is_server or is_stale,
         "follows": units.followed_servers(),
+        leases.KEY: leases.own_wait_ms(pid) if view.folder_leases else 0,
     }
     if is_away:
         # It stays fenced until it has set its list of bricks aside.
@@ -145,6 +152,8 @@ def published(
         values["outdated"] = True
         values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
     notes = [volume_status(view, state, health), protection.heal.note.result, *home_notes(view)]
+    if view.folder_leases:
+        notes.append(leases.note(pid, lease_blockers, state.is_actor))
     if large := values.get("large_homes"):
         notes.append(f"homes above {view.home_limit} ({len(large)}): {listed(large)}")
     status = "; ".join(filter(None, notes))

@@ -3,6 +3,7 @@
 import time
 
 import gluster
+import leases
 import report
 import units
 from changes import UNCHANGED_MAX_S
@@ -46,6 +47,7 @@ class Shared(Controller):
         is_eventful = time.monotonic() - self.changed_at < 30 or self.protection.space.is_low
         is_eventful |= self.protection.heal.is_active
         view, reason = load(cluster)
+        leases.permit(not leases.blockers(cluster) and view.folder_leases)
         self.interval_s = 5 if is_eventful or units.is_outdated(view) else 30
         write_notices(view)
         # A new group of servers arrives before the playbook has written their new folder.
@@ -78,7 +80,9 @@ class Shared(Controller):
 
     def values(self, cluster: AgentView) -> Values:
         view, reason = load(cluster)
-        return {} if reason else report.published(view, self.health, self.protection)
+        if reason:
+            return {} if units.MOUNT_SETTINGS.exists() else {leases.KEY: None}
+        return report.published(view, self.health, self.protection, leases.blockers(cluster))
 
     def health(self, volume: Volume) -> gluster.Health | None:
         """For the status only. Asking is costly, so a good answer lasts until a change."""

@@ -10,6 +10,7 @@ import folder_times
 import gluster
 import group_folders
 import homes
+import leases
 import occupants
 import units
 from cluster_os.system import read_text, run, write_file
@@ -115,7 +116,14 @@ def actor_steps(view: View, local: gluster.Local) -> Iterator[Step]:
         yield f"give up the copy on {names}", lambda: gluster.remove(local, about, fence)
 
 
+def needs_remount(view: View) -> bool:
+    pid = "" if view.nfs else units.running_pid()
+    return units.is_outdated(view) or bool(pid and leases.needs_remount(view.folder_leases, pid))
+
+
 def mount_steps(view: View, volume: Volume | None) -> Iterator[Step]:
+    if view.folder_leases and leases.is_build_due():
+        yield "compile the library of the mount", leases.build
     settings = units.mount_settings(view, volume)
     if not settings:
         if units.MOUNT_SETTINGS.exists():
@@ -126,7 +134,7 @@ def mount_steps(view: View, volume: Volume | None) -> Iterator[Step]:
     source = volume.id if volume else view.nfs
     if not is_active(units.MOUNT_UNIT) or units.mounted_source() not in ("", source):
         yield f"mount {MOUNT}", units.mount
-    elif units.is_outdated(view) and not occupants.find(MOUNT, view.users.values()):
+    elif needs_remount(view) and not occupants.find(MOUNT, view.users.values()):
         yield f"mount {MOUNT} with its new flags", units.remount
     is_due = not homes.is_prepared(source) or homes.due(view.users, source)
     if (is_due or group_folders.are_due(view, source)) and not is_active(units.HOMES_UNIT):

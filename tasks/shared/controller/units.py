@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 import gluster
+import leases
 from changes import connections, firewall_generation, run_if_changed
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, invocation, read_text, run, succeeds
@@ -46,9 +47,8 @@ def mount_settings(view: View, volume: Volume | None) -> str:
         return ""
     # Itself last: after a long absence its own server may know an old list of bricks.
     servers = sorted(volume.servers, key=lambda each: each == view.address)
-    return (
-        f"SOURCE={volume.id}\nSERVERS={' '.join(f'--volfile-server={each}' for each in servers)}\n"
-    )
+    flags = " ".join(f"--volfile-server={each}" for each in servers)
+    return f"SOURCE={volume.id}\nSERVERS={flags}\n{leases.mount_variables(view.folder_leases)}"
 
 
 def is_mounted() -> bool:
@@ -66,6 +66,11 @@ def mount_stamp() -> object:
 
 def mount_pid(stamp: object) -> str:
     return run_if_changed(stamp, "systemctl", "show", "-P", "MainPID", MOUNT_UNIT).strip()
+
+
+def running_pid() -> str:
+    """That of the mount; empty while the folder is not mounted."""
+    return mount_pid(mount_stamp()) if is_mounted() else ""
 
 
 def is_outdated(view: View) -> bool:

@@ -97,6 +97,7 @@ class View:
     accept_loss: str
     # Those of the installed unit.
     mount_flags: tuple[str, ...] = ()
+    folder_leases: bool = False
 
     def node(self, address: str) -> Node:
         return self.nodes.get(address) or Node(address, address, "down", True, None)
@@ -212,6 +213,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         home_limit=given.get("home_limit", "none"),
         accept_loss=str(given.get("accept_loss", "")),
         mount_flags=tuple(given.get("mount_flags", ())),
+        folder_leases=given.get("folder_leases", False),
         nfs=given["nfs"],
         nfs_options=given["nfs_options"],
     )

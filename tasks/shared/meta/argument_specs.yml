@@ -8,6 +8,11 @@ argument_specs:
         type: bool
         default: true
         context: {read_by: [users, jupyterhub]}
+      shared_folder_leases:
+        description: >-
+          `false` stops the nodes from caching folders for a quarter of a second. Small files are then several times slower.
+        type: bool
+        default: true
       shared_brick_folder:
         description: Where a server puts its copy, outside `/shared`. Existing copies stay where they are.
         type: str

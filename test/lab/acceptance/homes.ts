@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
+import { withWorkers, wrongResults } from '../coherence/kinds.ts'
+import { startWorker } from '../coherence/worker.ts'
 import { runCell } from '../kubernetes.ts'
 import type { TestNode } from '../nodes.ts'
+import { untilLeasing } from '../shared.ts'
 import { on, type Runner, takeTurns } from '../turns.ts'
 import type { ServicesLab } from './lab.ts'
 
@@ -30,6 +33,23 @@ end = subprocess.run(${JSON.stringify(argv)}, capture_output=True, text=True)
 print(end.returncode, end.stderr)`
     assert.equal((await runCell(node, 'kubernetes', cell)).trim(), '0')
   }
+
+/** Between the user's running notebook, which is the only one, and another node. */
+export async function assertCoherentWithPod(lab: ServicesLab, user: string): Promise<void> {
+  await untilLeasing(lab.nodes)
+  const about = "-o jsonpath='{.items[0].metadata.name} {.items[0].spec.nodeName}'"
+  const found = await lab.node.read(`kubectl -n jupyter get pods -l app!=hub ${about}`)
+  const [pod = '', itsNode] = found.split(' ')
+  const { container } = lab.nodes.find(({ name }) => name !== itsNode) as TestNode
+  const folder = await lab.as(user, 'mktemp -d ~/coherence.XXXXXX')
+  const inside = ['kubectl', '-n', 'jupyter', 'exec', '-i', pod, '--']
+  const workers = [
+    startWorker(container, user, folder),
+    startWorker(container, 'root', folder, inside),
+    startWorker(container, 'root', folder),
+  ] as const
+  assert.deepEqual(await withWorkers(workers, wrongResults), [])
+}
 
 export function podHomeTests(test: Suite, lab: ServicesLab): void {
   test('homes: a pod and three nodes take turns at files, and each reads the last write', async () => {

@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core'
 import type { Suite } from '../../harness.ts'
 import { inBrowser, logIn, screenshot, stopNotebook } from '../browser.ts'
 import { until, untilThere } from '../wait.ts'
+import { assertCoherentWithPod } from './homes.ts'
 import type { ServicesLab } from './lab.ts'
 import { follow, importClass, PASSWORD, save } from './students.ts'
 
@@ -105,9 +106,9 @@ async function doExercise(lab: ServicesLab, page: Page): Promise<void> {
   await workInTerminal(lab, page)
 }
 
-/** The shortest lesson, with a class of its own. */
+/** The shortest lesson, with a class of its own. Its pod also serves to test the homes. */
 export function firstLessonTests(test: Suite, lab: ServicesLab): void {
-  test('lesson: an invited student sets a password, pulls a handout, and submits a job from a pod', async () => {
+  test('lesson: an invited student sets a password, pulls a handout, and submits a job from a pod with a coherent home', async () => {
     await lab.operate('user add teacher --groups class,class-teachers')
     const [link] = await importClass(lab, 1)
     await publishHandout(lab)
@@ -115,6 +116,7 @@ export function firstLessonTests(test: Suite, lab: ServicesLab): void {
       const page = await follow(browser, link)
       await save(page, { password: PASSWORD, again: PASSWORD })
       await doExercise(lab, page)
+      await assertCoherentWithPod(lab, 'student.0')
       await stopNotebook(page)
     })
     await lab.node.read('scancel --name later')

@@ -1,5 +1,6 @@
 // A client that reads and rewrites a counter in a home under a lock, on one node after the other.
-// Caches last about a second, so the turns come in quick bursts, from programs that keep running.
+// In every other burst, each turn also renames the counter's folder away and makes it again.
+// Caches last a second at most, so the turns come in quick bursts, from programs that keep running.
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,11 +9,19 @@ import type { TestNode } from '../nodes.ts'
 const PAUSE_MS = 4000
 const TURNS = 6
 
-/** For each line "FILE VALUE": answers with the old value once the file is closed. An error ends it. */
+/**
+ * For each line "FOLDER VALUE RENAMES": answers with the old value once the file is closed. An error
+ * ends it.
+ */
 const SWAP = `$| = 1; use Fcntl qw(:DEFAULT :flock);
 while (<STDIN>) {
-  my ($file, $next) = split;
-  sysopen F, $file, O_RDWR | O_CREAT and flock F, LOCK_EX and defined sysread F, $old, 99 or die;
+  my ($folder, $next, $renames) = split;
+  -d $folder or mkdir $folder or die;
+  sysopen F, "$folder/n", O_RDWR | O_CREAT and flock F, LOCK_EX and defined sysread F, $old, 99 or die;
+  if ($renames) {
+    close F and rename $folder, "$folder.$next" and mkdir $folder or die;
+    sysopen F, "$folder/n", O_RDWR | O_CREAT or die;
+  }
   sysseek F, 0, 0 and syswrite F, $next and close F or die;
   print "read $old\\n";
 }`
@@ -27,8 +36,8 @@ function swapperOn({ container }: Pick<TestNode, 'container'>) {
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
   return {
     /** Undefined if the node or the file has failed. */
-    swap: async (file: string, next: string): Promise<string | undefined> => {
-      child.stdin.write(`${file} ${next}\n`)
+    swap: async (folder: string, next: string, renames: boolean): Promise<string | undefined> => {
+      child.stdin.write(`${folder} ${next} ${Number(renames)}\n`)
       return /^read (.*)/.exec(String((await lines.next()).value))?.[1]
     },
     end: () => child.stdin.end(),
@@ -47,22 +56,22 @@ export class Turns {
   }
 
   async #run(nodes: readonly TestNode[], folder: string): Promise<void> {
-    const newFile = (): string => `${folder}/turns-${process.pid}-${++serial}`
-    let [file, last] = [newFile(), '']
+    const newCounter = (): string => `${folder}/turns-${process.pid}-${++serial}`
+    let [counter, last] = [newCounter(), '']
     for (let burst = 0; !this.#isStopped; burst++) {
       const pair = [burst, burst + 1]
         .map((at) => nodes[at % nodes.length] as TestNode)
         .map((node) => ({ name: node.name, ...swapperOn(node) }))
       for (const { name, swap } of Array.from({ length: TURNS / 2 }, () => pair).flat()) {
         const next = String(++serial).padStart(8, '0')
-        const old = await swap(file, next)
+        const old = await swap(counter, next, burst % 2 === 1)
         if (old === undefined) {
           // A write that has failed may still arrive.
-          ;[file, last] = [newFile(), '']
+          ;[counter, last] = [newCounter(), '']
           break
         }
         this.reads++
-        if (old !== last) this.stale.push(`${name} read "${old}" after "${last}" in ${file}`)
+        if (old !== last) this.stale.push(`${name} read "${old}" after "${last}" in ${counter}`)
         last = next
       }
       for (const { end } of pair) end()

@@ -66,7 +66,7 @@ test('nothing acknowledged is lost, no read is stale, each job ran once, and sta
   await checker.stop()
   const { failures, counts } = await checker.findings(faults)
   assert.deepEqual(failures, [], JSON.stringify({ failures, faults, counts }))
-  await lab.node.read(`scancel --user demo --state PENDING; rm -f ~demo/op-* ~demo/turns-*`)
+  await lab.node.read(`scancel --user demo --state PENDING; rm -rf ~demo/op-* ~demo/turns-*`)
 })
 
 test('accounting has the earlier job and records a new one, and the hub knows the earlier login', async () => {

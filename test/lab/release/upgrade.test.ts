@@ -8,11 +8,14 @@ import { ServicesLab } from '../acceptance/lab.ts'
 import { untilRecorded } from '../acceptance/slurm.ts'
 import { assertNothingPending } from '../costs.ts'
 import { selftest } from '../health.ts'
+import { Turns } from '../history/turns.ts'
 import { askHub } from '../hub-login.ts'
 import { assertStartedOnce, release, submit, untilState } from '../jobs.ts'
 import { converge } from '../kubernetes.ts'
 import { releasedCheckout } from '../released.ts'
+import { untilLeasing } from '../shared.ts'
 import { contents, WRITE_ON, writeThesis } from '../upgraded.ts'
+import { until } from '../wait.ts'
 import { addReleaseDisk } from './disk.ts'
 
 const test = labSuite('lab/release/upgrade', { timeoutMs: 1_700_000 })
@@ -22,10 +25,14 @@ const LAST_RELEASE = '1ce03684'
 
 let jobs: { finished: string; running: string; queued: string }
 let token: string
+let turns: Turns | undefined
 let before: Record<string, unknown>
 
 test.before(async () => lab.create('all', addReleaseDisk, await releasedCheckout(LAST_RELEASE)))
-test.after(() => lab.cluster.started.remove())
+test.after(async () => {
+  await turns?.stop()
+  await lab.cluster.started.remove()
+})
 
 test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, async () => {
   const { node, nodes } = lab
@@ -40,6 +47,7 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
   await node.read('kubectl create configmap kept --from-literal=key=value')
   token = await askHub(node)
   before = await contents(lab.cluster)
+  turns = new Turns(nodes, '/shared/home/demo')
 })
 
 test('upgrade keeps the users, the homes, the environment and the objects, and moves no server', async () => {
@@ -58,6 +66,16 @@ test('the running job was not disturbed, and the queue, the history and the logi
   await assertStartedOnce(lab.nodes, Object.values(jobs))
   assert.equal(await askHub(lab.node, token), 'demo')
   assert.equal(await askHub(lab.node, await askHub(lab.node)), 'demo')
+})
+
+test('the nodes cache folders once the job has ended, and no read was stale on the way', async () => {
+  assert.ok(turns)
+  await untilLeasing(lab.nodes)
+  const { reads } = turns
+  await until('two more bursts of turns', async () => (turns?.reads ?? 0) > reads + 12)
+  await turns.stop()
+  assert.deepEqual(turns.stale, [])
+  await lab.node.read('rm -r ~demo/turns-*')
 })
 
 test('the whole selftest passes, and a dry run of all roles would change nothing', async () => {

@@ -1,0 +1,146 @@
+// Everyday work in a home: against the node's own disk, and against a mount without leases.
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
+import type { TestNode } from '../../lab/nodes.ts'
+import { asUser } from '../../lab/shared.ts'
+import { type Pair, type Row, seconds, timed } from '../ratios.ts'
+
+const HOME = '/shared/home/demo/bench'
+const UNLEASED = '/mnt/unleased/home/demo/bench'
+const LOCAL = '/var/tmp/bench'
+const PACKAGES = 'requests jinja2 pyyaml'
+
+/** The running mount's command line, without its environment and so without the library. */
+const MOUNT_UNLEASED = `mkdir -p /mnt/unleased
+tr '\\0' '\\n' </proc/$(systemctl show -P MainPID cluster-os-shared)/cmdline |
+  grep -ve --no-daemon -e --log-file | sed 's,^/shared$,/mnt/unleased,' | xargs -d '\\n' env`
+const SOURCES = `set -e; mkdir -p ${LOCAL}/source; cd ${LOCAL}/source
+for n in $(seq 300); do mkdir -p d$((n % 20)); seq $n 900 >d$((n % 20))/f$n; done
+git init -q; git add .; git -c user.name=demo -c user.email=demo@localhost commit -qm files; git gc -q`
+const TOOLS = `set -e; cd ${LOCAL}; test -d tools || python3 -m venv tools
+tools/bin/pip -q install uv; tools/bin/pip -q download -d wheels ${PACKAGES}`
+const OFFLINE = `--no-index --find-links ${LOCAL}/wheels`
+const UV = `${LOCAL}/tools/bin/uv -q --cache-dir ${LOCAL}/uv`
+const APPEND = `import fcntl, sys, time
+log = open(sys.argv[1], "ab", buffering=0)
+for _ in range(100):
+    if sys.argv[2] == "reopen": log = open(sys.argv[1], "ab", buffering=0)
+    fcntl.flock(log, fcntl.LOCK_EX); log.write(b"line\\n"); fcntl.flock(log, fcntl.LOCK_UN)
+    time.sleep(0.002)`
+
+interface Work {
+  readonly id: string
+  readonly title: string
+  /** It runs in a new folder, after `before`. */
+  readonly command: string
+  readonly before?: string
+  /** It needs the wheels and uv, from the package index. */
+  readonly needsTools?: boolean
+}
+
+const VENV = 'python3 -m venv v'
+const CLONE = `git clone -q file://${LOCAL}/source c`
+const INSTALL = `v/bin/pip -q install --no-compile ${OFFLINE} ${PACKAGES}`
+const AGAINST_LOCAL: [Work, target: number][] = [
+  [{ id: 'venv', title: '`python3 -m venv`', command: VENV }, 5],
+  [{ id: 'pip', title: '`pip --version` in it', before: VENV, command: 'v/bin/pip --version' }, 8],
+  [{ id: 'clone', title: '`git clone` of 300 files', command: CLONE }, 30],
+  [
+    {
+      id: 'status',
+      title: '`git status` in them, twice',
+      before: CLONE,
+      command: 'git -C c status && git -C c status',
+    },
+    20,
+  ],
+]
+const AGAINST_UNLEASED: Work[] = [
+  { id: 'install', title: '`pip install`', before: VENV, command: INSTALL, needsTools: true },
+  {
+    id: 'uninstall',
+    title: '`pip uninstall`',
+    before: `${VENV} && ${INSTALL}`,
+    command: `v/bin/pip -q uninstall -y ${PACKAGES}`,
+    needsTools: true,
+  },
+  {
+    id: 'uv',
+    title: '`uv sync`',
+    before: `${UV} init --bare --name p && ${UV} add --no-sync ${OFFLINE} ${PACKAGES}`,
+    command: `${UV} sync --link-mode copy ${OFFLINE}`,
+    needsTools: true,
+  },
+  {
+    id: 'conda',
+    title: '`conda create` of zstd and its libraries',
+    before: `bash -lc 'conda create -qy --download-only -p ./e zstd'`,
+    command: `bash -lc 'conda create -qy --offline -p ./e zstd'`,
+  },
+  {
+    id: 'write',
+    title: 'write 200 MB',
+    command: 'dd if=/dev/zero of=f bs=1M count=200 conv=fsync',
+  },
+]
+
+let folders = 0
+
+async function packets(node: TestNode): Promise<number> {
+  return Number(await node.read('cat /sys/class/net/cos0/statistics/tx_packets'))
+}
+
+/** Seconds, and the packets that the node has sent to the mesh. */
+async function measure(node: TestNode, top: string, work: Work): Promise<[number, number]> {
+  const folder = `${top}/${++folders}`
+  await node.read(asUser('demo', `mkdir -p ${folder} && cd ${folder} && ${work.before ?? ':'}`))
+  const sent = await packets(node)
+  const took = await timed(node, asUser('demo', `cd ${folder} && ${work.command}`))
+  return [took, (await packets(node)) - sent]
+}
+
+function rowOf(node: TestNode, work: Work, peer: string, top: string, target: number): Row {
+  return {
+    ...work,
+    peer,
+    target,
+    unit: 's',
+    prepare: async () => void (work.needsTools && (await node.read(asUser('demo', TOOLS)))),
+    measure: async (): Promise<Pair> => {
+      const [ours, theirs] = [await measure(node, HOME, work), await measure(node, top, work)]
+      return [ours[0], theirs[0], [ours[1], theirs[1]]]
+    },
+  }
+}
+
+async function appendFrom(nodes: readonly TestNode[], how: string): Promise<number> {
+  const script = `mkdir -p ${HOME}; python3 -c ${quoteWord(APPEND)} ${HOME}/log${++folders} ${how}`
+  return seconds(() => Promise.all(nodes.map((node) => node.read(asUser('demo', script)))))
+}
+
+export function homeRows(node: TestNode, other: TestNode): Row[] {
+  return [
+    ...AGAINST_LOCAL.map(([work, target]) => rowOf(node, work, 'the local disk', LOCAL, target)),
+    ...AGAINST_UNLEASED.map((work) => rowOf(node, work, 'without leases', UNLEASED, 1)),
+    {
+      id: 'log',
+      title: 'two nodes append 200 lines to one open file, under a lock',
+      peer: 'reopening it',
+      unit: 's',
+      target: 2,
+      measure: async () => [
+        await appendFrom([node, other], 'keep'),
+        await appendFrom([node, other], 'reopen'),
+      ],
+    },
+  ]
+}
+
+/** Runs `work` with the sources and the second mount in place. */
+export async function withHomes(node: TestNode, work: () => Promise<void>): Promise<void> {
+  await node.read(`${asUser('demo', SOURCES)} && ${MOUNT_UNLEASED}`)
+  try {
+    await work()
+  } finally {
+    await node.read(`umount /mnt/unleased; rm -rf ${HOME} ${LOCAL}`)
+  }
+}

@@ -1,0 +1,112 @@
+// The library of the shared folder's mount (tasks/shared/native), on one node with three copies and
+// several mounts. It is compiled with warnings as errors, and runs under the sanitizers.
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { SERVICES_BASE } from '../../lab/image.ts'
+import { ROOT } from '../../lab/site.ts'
+import { $ } from '../../tooling/command.ts'
+import { labSuite } from '../harness.ts'
+import {
+  CLOSED_FOLDER,
+  type Kind,
+  REPLACED_FOLDER,
+  withWorkers,
+  wrongResults,
+} from './coherence/kinds.ts'
+import { startWorker } from './coherence/worker.ts'
+import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { untilThere } from './wait.ts'
+
+const test = labSuite('lab/leases', { timeoutMs: LAB_LIMIT_MS })
+
+const ROLE = join(ROOT, 'tasks/shared')
+const FLAGS = readFileSync(join(ROLE, 'vars.yml'), 'utf8').match(/(?<=^ {2}- )--.*/gm) ?? []
+const VOLUME = `set -ef; glusterd; useradd demo
+gluster --mode=script volume create v replica 3 node1:/srv/1 node1:/srv/2 node1:/srv/3 force
+gluster volume set v $(cd /root/shared/controller; PYTHONPATH=/root/lib python3 -c \\
+  'from gluster import OPTIONS; print(*(word for pair in OPTIONS.items() for word in pair))')
+gluster volume start v`
+const GCC = `gcc -g -O1 -shared -fPIC -pthread -Wall -Wextra -Wconversion -Wshadow -Werror \\
+  -fsanitize=address,undefined -fno-sanitize-recover=all /root/shared/native/*.c`
+
+let started: Started
+let node: TestNode
+let folders = 0
+
+/** At /mnt/NAME, with the permission to cache. */
+async function mount(name: string, library: string): Promise<void> {
+  await node.read(`set -ef; mkdir /mnt/${name} /run/${name}; echo 999999999 >/run/${name}/lease-until
+    systemd-run --unit ${name} -E CLUSTER_OS_LEASES=/run/${name} -E ASAN_OPTIONS=detect_leaks=0 \\
+      -E "LD_PRELOAD=$(gcc -print-file-name=libasan.so) ${library}" \\
+      glusterfs --no-daemon --volfile-id=v --volfile-server=node1 ${FLAGS.join(' ')} /mnt/${name}`)
+  await untilThere(node, `test -s /run/${name}/waits && ls /mnt/${name}`)
+}
+
+async function between(first: string, second: string, kind: Kind): Promise<string[]> {
+  const folder = String(++folders)
+  await node.read(`install -d -o demo /mnt/${first}/${folder}`)
+  const worker = (user: string, name: string) =>
+    startWorker(node.container, user, `/mnt/${name}/${folder}`)
+  return withWorkers([worker('demo', first), worker('demo', second), worker('root', first)], kind)
+}
+
+/** How many calls of this kind the servers answer while the script runs. */
+async function callsDuring(script: string, call: string): Promise<number> {
+  const profile = await node.read(`gluster volume profile v info clear >/dev/null && ${script}
+    gluster volume profile v info incremental`)
+  const counts = profile.match(new RegExp(`\\d+(?= +${call}$)`, 'gm')) ?? []
+  return counts.reduce((sum, each) => sum + Number(each), 0)
+}
+
+test.before(async () => {
+  started = await startNodes(1, { base: SERVICES_BASE })
+  node = started.nodes[0] as TestNode
+  for (const folder of [ROLE, join(ROOT, 'tasks/lib')])
+    await $`docker cp ${folder} ${node.container}:/root`
+  await node.read(VOLUME)
+  await node.read(`${GCC} -o /root/waits.so && ${GCC} -DWAIT_MS=0 -o /root/hasty.so`)
+  await mount('one', '/root/waits.so')
+  await mount('two', '/root/waits.so')
+  await mount('hasty', '/root/hasty.so')
+  await node.read('gluster volume profile v start')
+})
+
+test.after(() => started.remove())
+
+// First, as later tests make the mounts contend.
+test('a writer keeps its lock between writes, until another mount has waited for it', async () => {
+  const writes = `python3 -c 'import time
+for _ in range(20): print("line", flush=True); time.sleep(0.1)' >>/mnt/one/log`
+  const alone = await callsDuring(writes, 'FINODELK')
+  await node.read(`set -e; exec 3>>/mnt/one/log 4>>/mnt/two/log
+    python3 -c 'import os; [os.write(fd, b"line") for fd in (3, 4, 3)]'`)
+  const contended = await callsDuring(writes, 'FINODELK')
+  assert.ok(alone > 0 && 3 * alone < contended, `${alone} and ${contended} calls`)
+})
+
+test('two mounts that cache folders agree in every way of sharing a file', async () => {
+  assert.deepEqual(await between('one', 'two', wrongResults), [])
+})
+
+test('with the wait switched off, a replaced folder is stale and a closed one is open', async () => {
+  assert.notDeepEqual(await between('hasty', 'two', REPLACED_FOLDER), [])
+  assert.notDeepEqual(await between('hasty', 'two', CLOSED_FOLDER), [])
+})
+
+test('a mount caches folders only while its permission lasts', async () => {
+  await node.read('mkdir -p /mnt/one/a/b/c/d/e/f/g/h; touch /mnt/one/a/b/c/d/e/f/g/h/file')
+  const stats = `python3 -c 'import os; [os.stat("/mnt/two/a/b/c/d/e/f/g/h/file") for _ in range(50)]'`
+  const cached = await callsDuring(stats, 'LOOKUP')
+  await node.read('echo 1 >/run/two/lease-until')
+  const expired = await callsDuring(stats, 'LOOKUP')
+  await node.read('echo 999999999 >/run/two/lease-until')
+  assert.ok(cached > 0 && 2 * cached < expired, `${cached} and ${expired} lookups`)
+})
+
+test('the sanitizers have found nothing, and the analyzer of gcc finds nothing', async () => {
+  assert.equal(await node.read('systemctl is-active one two hasty | sort -u'), 'active')
+  await node.read('cd /tmp; gcc -c -fanalyzer -Werror /root/shared/native/*.c')
+})
+
+test.run()
