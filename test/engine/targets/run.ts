@@ -40,6 +40,18 @@ const WEB_SERVER = `cd /usr/local/share/ca-certificates
   gunicorn -D -b localhost:443 --certfile $PWD/web.crt --keyfile /root/web.key httpbin:app
   for scheme in http https; do curl -fsS --retry 60 --retry-all-errors --retry-delay 1 $scheme://localhost/get; done`
 
+/** The target removes python3-apt, which Ansible then installs again. The others are empty packages. */
+const APT_ARCHIVE = `mkdir -p /archive/python3-apt; cd /archive
+  pack() { mkdir -p $1/DEBIAN; cat >$1/DEBIAN/control; dpkg-deb -b $1 .; rm -r $1; }
+  dpkg -L python3-apt | tar -c --no-recursion --ignore-failed-read -T - | tar -xC python3-apt
+  dpkg -s python3-apt | grep -v ^Status | pack python3-apt
+  for name in hello tree; do
+    printf '%s\\n' "Package: $name" 'Version: 2.0' 'Architecture: all' 'Description: empty' | pack $name
+  done
+  dpkg-scanpackages . >Packages
+  rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/archive ./' >/etc/apt/sources.list
+  apt-get update`
+
 /** Ansible's results, as JSON lines. They are cached, as they take ten times as long as ours. */
 export async function runByAnsible(source: Source, target: string): Promise<string> {
   const callback = contentOf(join(import.meta.dirname, 'results.py'))
@@ -75,8 +87,10 @@ function commandsOf(target: string, program: string): string[] {
   })
 }
 
-const setupOf = (target: string): string =>
-  `mkdir /root/output; ${WEB_TARGETS.includes(target) ? WEB_SERVER : ''}`
+function setupOf(target: string): string {
+  const own = target === 'apt' ? APT_ARCHIVE : WEB_TARGETS.includes(target) ? WEB_SERVER : ''
+  return `mkdir /root/output; ${own}`
+}
 
 async function runTarget(
   source: Source,
