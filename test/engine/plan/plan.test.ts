@@ -75,6 +75,21 @@ test('a plan that unpacks an archive is applied, and so is the next, which is em
   })
 })
 
+test('a plan with a command under check_mode, and a hashed host name, is applied', async () => {
+  const key = `a.example ssh-ed25519 ${'AAAAC3NzaC1lZDI1NTE5AAAAI'.padEnd(68, 'A')}`
+  const tasks = [
+    { command: 'touch {{ folder }}/never', check_mode: true },
+    { known_hosts: { name: 'a.example', key, hash_host: true, path: '{{ folder }}/hosts' } },
+  ]
+  await within({ tasks }, async ({ plan, apply, folder }) => {
+    await plan()
+    const applied = await apply()
+    assert.equal(applied.exitCode, 0, applied.stdout + applied.stderr)
+    assert.ok(!existsSync(join(folder, 'never')))
+    execFileSync('ssh-keygen', ['-F', 'a.example', '-f', join(folder, 'hosts')])
+  })
+})
+
 test('the same state gives the same file, byte by byte', async () => {
   await within({ tasks: [{ name: 'a', ...copy('x', 'a') }] }, async ({ plan, text }) => {
     await plan()

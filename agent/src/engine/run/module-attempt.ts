@@ -50,6 +50,8 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
   const { options, links } = world
   const isCheck = keywordTruth(task, 'check_mode', scope, options.isCheck)
   const isForced = isCheck && (!options.isCheck || isForcedCheck(task, scope))
+  // In a real run it changes nothing, so there is nothing to compare with a plan.
+  const isOnlyChecked = isCheck && !options.isCheck
   const isNoLog = isHidden(task, scope)
   const seen = (machine: Host): Host =>
     watch?.machine(machine, reach.become?.user, isNoLog) ?? machine
@@ -72,7 +74,7 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
     isForcedCheck: isForced,
     release: () => attempt.patience.rest(() => attempt.releaseChange(visit)),
     isStale: () => visit?.isStale === true,
-    about: (outcome) => watch?.about(special, outcome, isNoLog),
+    about: (outcome) => (isOnlyChecked ? undefined : watch?.about(special, outcome, isNoLog)),
     look: lookOf(task, host, real, options.probes),
     checkTime: () => attempt.patience.check(),
     background,
@@ -83,7 +85,7 @@ export async function attemptModule(attempt: ModuleAttempt): Promise<Attempt> {
     },
     makeContext: contextMaker(attempt, host),
   }).finally(() => visit?.end())
-  return isCheck && !options.isCheck ? withoutUnknowns(ran, module) : ran
+  return isOnlyChecked ? withoutUnknowns(ran, module) : ran
 }
 
 function contextMaker(

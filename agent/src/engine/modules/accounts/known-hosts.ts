@@ -1,7 +1,6 @@
 // known_hosts: the keys by which SSH knows a host again.
-import { createHmac } from 'node:crypto'
+import { createHash, createHmac } from 'node:crypto'
 import * as z from 'zod'
-import { randomToken } from '../../../shared/sys/random.ts'
 import { namesMatch } from '../../connection/known-hosts.ts'
 import type { FileState } from '../../host/host.ts'
 import type { AttributeParams } from '../common/file-attributes.ts'
@@ -113,7 +112,7 @@ function keysIn(params: Params): Entry[] | string {
     return `Host parameter "${params.name}" does not match hashed host field "${keys[0]?.names}"`
   }
   const isToHash = (key: Entry) => params.hash_host && !isHashed(key) && isOf(params, key)
-  return keys.map((key) => (isToHash(key) ? { ...key, names: hashed(params.name) } : key))
+  return keys.map((key) => (isToHash(key) ? { ...key, names: hashed(params.name, key) } : key))
 }
 
 /** Two hashes of one name differ by their salt. */
@@ -154,9 +153,9 @@ function put(params: Params, keys: readonly Entry[], lines: readonly Line[]): st
   return without(params, keys, lines).replace(/(?<=[^\n])$/, '\n') + added.join('')
 }
 
-/** `|1|salt|digest`, as ssh-keygen -H writes a name. */
-function hashed(name: string): string {
-  const salt = Buffer.from(randomToken(20), 'hex')
+/** `|1|salt|digest`, as ssh-keygen -H writes a name. The key gives the salt, so that a plan holds. */
+function hashed(name: string, { blob }: Entry): string {
+  const salt = createHash('sha1').update(blob).digest()
   const digest = createHmac('sha1', salt).update(name.toLowerCase()).digest('base64')
   return `|1|${salt.toString('base64')}|${digest}`
 }
