@@ -15,7 +15,7 @@ const test = labSuite('lab/apt', { timeoutMs: LAB_LIMIT_MS })
 let started: Started
 let node: TestNode
 
-const install = (name: string): string[] => [
+const apt = (params: string): string[] => [
   'exec',
   'all',
   '-i',
@@ -24,13 +24,14 @@ const install = (name: string): string[] => [
   '-m',
   'apt',
   '-a',
-  `deb=/srv/${name}.deb`,
+  params,
 ]
+const install = (name: string): string[] => apt(`deb=/srv/${name}.deb`)
 const stateOf = (name: string): string => `dpkg-query -W -f '\${Status}' ${name}`
 
 async function build(name: string): Promise<void> {
   await node.read(`set -e; cd /srv; mkdir -p ${name}/DEBIAN
-    printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: test\\nDescription: test\\n' > ${name}/DEBIAN/control
+    printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: test\\nProvides: any-${name}\\nDescription: test\\n' > ${name}/DEBIAN/control
     printf '#!/bin/sh\\necho >> /run/${name}.began\\nuntil test -e /run/${name}.go; do echo waiting; sleep 0.2; done\\n' > ${name}/DEBIAN/postinst
     chmod 755 ${name}/DEBIAN/postinst; dpkg-deb --build ${name} >/dev/null`)
 }
@@ -64,6 +65,32 @@ test('a dpkg that was killed is repaired by the next installation', async () => 
   assert.equal(exitCode, 0, stdout)
   for (const name of ['broken', 'next'])
     assert.equal(await node.read(stateOf(name)), 'install ok installed')
+})
+
+async function assertUnchanged(params: string): Promise<string> {
+  const { exitCode, stdout, stderr } = await clusterOs(apt(params))
+  assert.equal(exitCode, 0, stdout)
+  assert.doesNotMatch(stdout, /changed(?:": true|: \[|=1)|CHANGED/)
+  return stderr
+}
+
+test('a package on hold counts as installed, and its removal fails', async () => {
+  await node.read('apt-mark hold next')
+  await assertUnchanged('name=next')
+  const { exitCode, stdout } = await clusterOs(apt('name=next state=absent'))
+  assert.equal(exitCode, 2, stdout)
+  assert.match(stdout, /Held packages were changed/)
+})
+
+test('a virtual package that an installed one provides is present', async () => {
+  await assertUnchanged('name=any-slow')
+})
+
+test('an upgrade of nothing is no change, and a source that does not answer gives a warning', async () => {
+  await node.read(`rm -f /etc/apt/sources.list.d/*
+    echo 'deb http://127.0.0.1:9/debian stable main' >/etc/apt/sources.list`)
+  const printed = await assertUnchanged('upgrade=dist update_cache=true')
+  assert.match(printed, /Failed to fetch http:..127.0.0.1:9/)
 })
 
 test.run()

@@ -40,16 +40,17 @@ const WEB_SERVER = `cd /usr/local/share/ca-certificates
   gunicorn -D -b localhost:443 --certfile $PWD/web.crt --keyfile /root/web.key httpbin:app
   for scheme in http https; do curl -fsS --retry 60 --retry-all-errors --retry-delay 1 $scheme://localhost/get; done`
 
-/** The target removes python3-apt, which Ansible then installs again. The others are empty packages. */
-const APT_ARCHIVE = `mkdir -p /archive/python3-apt; cd /archive
-  pack() { mkdir -p $1/DEBIAN; cat >$1/DEBIAN/control; dpkg-deb -b $1 .; rm -r $1; }
-  dpkg -L python3-apt | tar -c --no-recursion --ignore-failed-read -T - | tar -xC python3-apt
-  dpkg -s python3-apt | grep -v ^Status | pack python3-apt
+/** The target removes python3-apt, which Ansible needs, and installs packages. Here they are empty. */
+const APT_ARCHIVE = `cp -r /usr/lib/python3/dist-packages/apt* /usr/local/lib/python3.*/dist-packages
+  mkdir /archive; cd /archive
   for name in hello tree; do
-    printf '%s\\n' "Package: $name" 'Version: 2.0' 'Architecture: all' 'Description: empty' | pack $name
+    mkdir -p $name/DEBIAN
+    printf '%s\\n' "Package: $name" Version:2.0 Architecture:all Description:empty >$name/DEBIAN/control
+    dpkg-deb -b $name .
   done
   dpkg-scanpackages . >Packages
-  rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/archive ./' >/etc/apt/sources.list
+  : >/etc/apt/sources.list
+  echo 'deb [trusted=yes] file:/archive ./' >/etc/apt/sources.list.d/archive.list
   apt-get update`
 
 /** Ansible's results, as JSON lines. They are cached, as they take ten times as long as ours. */

@@ -111,12 +111,12 @@ export function groupOfLine(line: string): GroupState {
   return { name, gid: Number(gid), members: members.split(',').filter((member) => member !== '') }
 }
 
-/** Reads `dpkg-query -W`: name, version and status; only what is fully installed counts. */
+/** Reads `dpkg-query -W`: name, version and status; only what is fully installed counts, on hold or not. */
 export function parsePackages(answer: ExecResult): ReadonlyMap<string, PackageState> {
   const packages = new Map<string, PackageState>()
   for (const line of answer.stdout.toString('utf8').split('\n')) {
     const [name, version, status] = line.split(' ')
-    if (name !== undefined && version !== undefined && status?.startsWith('ii') === true) {
+    if (name !== undefined && version !== undefined && status?.[1] === 'i') {
       packages.set(name, { name, version })
     }
   }

@@ -182,7 +182,7 @@
 - name: upgrades after fetching the lists, although the old lists have nothing new
   params: { upgrade: dist, update_cache: true }
   state: { asks: [{ match: "-s -q dist-upgrade", stdout: "" }] }
-  expect: { status: changed, changes: [fetch the lists of packages, apt-get dist-upgrade], again: changed }
+  expect: { status: ok, changes: [fetch the lists of packages, apt-get dist-upgrade] }
 - name: asks for the latest version after fetching the lists, and reports no change without one
   params: { name: jq, state: latest, update_cache: true }
   state: { packages: { jq: "1.7" }, candidates: { jq: "1.7" } }

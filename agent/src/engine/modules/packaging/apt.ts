@@ -105,9 +105,7 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
   }
   const refusal = refusalOf(params)
   if (refusal !== undefined) return { failure: refusal }
-  const changes: Change[] = []
   const update = await planUpdate(params, host)
-  if (update !== undefined) changes.push(update)
   const requested = (params.name ?? []).map(splitVersion)
   const installed = known(await host.packages())
   const todo = await select(params, requested, installed, host)
@@ -117,40 +115,43 @@ export async function planApt(params: Params, context: ModuleContext): Promise<O
     return { failure: `No package matching '${todo.unknown[0]}' is available`, result: { hint } }
   }
   // The new lists may have later versions than those that apt knows now.
-  const maybe = update === undefined ? [] : todo.newest
+  const mayBeOld = update === undefined ? [] : todo.newest
   const main = isRemoval(params)
     ? removal(params, todo.names)
-    : installation(params, [...todo.names, ...maybe], todo.versions)
-  if (main !== undefined) changes.push(main)
-  if (params.deb !== undefined)
-    changes.push(...(await planDeb(params, params.deb, host, installed)))
-  changes.push(...(await planUpkeep(params, host, update !== undefined)))
-  const sure = changes.length - (maybe.length > 0 && todo.names.length === 0 ? 1 : 0)
-  const isOnlyUpdate = sure === 1 && update !== undefined
+    : installation(params, [...todo.names, ...mayBeOld], todo.versions)
+  const others = [
+    ...(params.deb === undefined ? [] : await planDeb(params, params.deb, host, installed)),
+    ...(await planUpkeep(params, host, update !== undefined)),
+  ]
+  const changes = [update, main, ...others].filter((each) => each !== undefined)
+  const isUnsure = update !== undefined && todo.names.length === 0 && others.every(isBlindUpgrade)
+  // Fetching the lists alone is a change only when nothing else was asked for.
+  const isChanged = isUnsure ? requested.length + others.length === 0 : changes.length > 0
   return {
     changes,
     result: { cache_updated: update !== undefined },
-    // Fetching the lists alone is a change only when nothing else was asked for.
-    ...(isOnlyUpdate && requested.length > 0 ? { isChanged: false } : {}),
+    ...(isUnsure && !isChanged ? { isChanged } : {}),
     finish: (ran) => {
-      const said = ran.at(-1)
-      const stdout = said?.stdout.toString('utf8') ?? ''
-      const stderr = said?.stderr.toString('utf8') ?? ''
-      const isUpgraded = maybe.length > 0 && /^[1-9]\d* upgraded, /m.test(stdout)
-      return changes.length === 0 || (isOnlyUpdate && !isUpgraded)
-        ? {}
-        : {
-            isChanged: true,
-            result: {
-              stdout,
-              stderr,
-              stdout_lines: splitLines(stdout),
-              stderr_lines: splitLines(stderr),
-            },
-          }
+      const [stdout = '', stderr = ''] = [ran.at(-1)?.stdout, ran.at(-1)?.stderr].map((each) =>
+        each?.toString('utf8'),
+      )
+      const lines = { stdout_lines: splitLines(stdout), stderr_lines: splitLines(stderr) }
+      const hasOutput = ran.length > (update === undefined ? 0 : 1)
+      const warnings = ran[0]?.stderr.toString('utf8').match(/(?<=^W: )Failed to fetch .*/gm)
+      return {
+        isChanged: isChanged || ran.some((each) => SOME_WORK.test(each.stdout.toString('utf8'))),
+        result: { ...(hasOutput && { stdout, stderr, ...lines }), ...(warnings && { warnings }) },
+      }
     },
   }
 }
+
+/** The summary of an apt-get that has changed a package. */
+const SOME_WORK = /^(?!0 upgraded, 0 newly installed, 0 to remove)\d+ upgraded, /m
+
+/** It runs only because the new lists may have something for it. */
+const isBlindUpgrade = ({ summary, effects }: Change): boolean =>
+  summary.endsWith('upgrade') && effects.length === 0
 
 const isRemoval = ({ state }: Params): boolean => state === 'absent' || state === 'removed'
 
@@ -200,8 +201,10 @@ async function select(
     const candidate = candidates.get(name)
     const now = installed.get(bare(name))?.version
     if (candidate === undefined && now === undefined) {
+      const providers = await providersOf(name, host)
+      if (!isLatest && providers.some((each) => installed.has(each))) continue
       // Leave the decision to apt for a virtual package, or if the lists will be updated first.
-      if (params.update_cache !== true && !(await isVirtual(name, host))) unknown.push(name)
+      if (params.update_cache !== true && providers.length === 0) unknown.push(name)
     }
     const isNewest = isLatest && now !== undefined && now === candidate
     const isFitting = version === undefined || versionMatches(version, now ?? '')
@@ -237,9 +240,10 @@ async function candidatesOf(
   return candidates
 }
 
-async function isVirtual(name: string, host: Host): Promise<boolean> {
+async function providersOf(name: string, host: Host): Promise<string[]> {
   const answer = await host.ask(`LC_ALL=C apt-cache showpkg -- ${quoteWord(name)}`)
-  return /Reverse Provides:\s*\n\S/.test(answer.stdout.toString('utf8'))
+  const [, list = ''] = answer.stdout.toString('utf8').split(/^Reverse Provides: *\n/m)
+  return list.match(/^[^\s:]+/gm) ?? []
 }
 
 function aptGet(params: Params): string {
