@@ -3,15 +3,16 @@
 
 - name: Create the folders
   file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
-  loop: [/opt/cluster-os, /opt/cluster-os/system-modules, /etc/conda/condarc.d, /etc/xdg/pip, /var/lib/cluster-os-environments/roles]
+  loop: [/opt/cluster-os, /opt/cluster-os/system-modules, /etc/conda/condarc.d, /etc/xdg/pip, /usr/local/etc/ipython, /var/lib/cluster-os-environments/roles]
 
-- name: Configure shells, pip and conda, and install the timer that cleans the caches
+- name: Configure shells, pip, conda and IPython, and install the timer that cleans the caches
   template: {src: "{{ item.src }}", dest: "{{ item.dest }}", mode: '0644'}
   loop:
     - {src: shell.sh, dest: /opt/cluster-os/tools.sh}
     - {src: profile.sh, dest: /etc/profile.d/zz-cluster-os-tools.sh}
     - {src: condarc.yml, dest: /etc/conda/condarc.d/cluster-os.yml}
     - {src: pip.conf, dest: /etc/xdg/pip/pip.conf}
+    - {src: ipython_config.py, dest: /usr/local/etc/ipython/ipython_config.py}
     - {src: cluster-os-caches.service.j2, dest: /etc/systemd/system/cluster-os-caches.service}
     - {src: cluster-os-caches.timer, dest: /etc/systemd/system/cluster-os-caches.timer}
   notify: Reload systemd

@@ -27,6 +27,7 @@
         - /var/cache/cluster-os-tools-not-installed
         - /etc/conda/condarc.d/cluster-os.yml
         - /etc/xdg/pip/pip.conf
+        - /usr/local/etc/ipython/ipython_config.py
         - /etc/systemd/system/cluster-os-caches.service
         - /etc/systemd/system/cluster-os-caches.timer
         - /var/lib/cluster-os-environments/roles/tools.json

@@ -13,6 +13,13 @@ test -w /usr/lib || export PIP_BREAK_SYSTEM_PACKAGES="${PIP_BREAK_SYSTEM_PACKAGE
 
 if test -n "${USER-}" && test -O "/var/cache/cluster-os-users/$USER"; then
   export PIP_CACHE_DIR="${PIP_CACHE_DIR-/var/cache/cluster-os-users/$USER/pip}"
+  if test -z "${XDG_CACHE_HOME-}"; then
+    export RATTLER_CACHE_DIR="${RATTLER_CACHE_DIR-/var/cache/cluster-os-users/$USER/pixi}"
+    # These variables would override a user's own uv.toml. uv cannot link from another disk.
+    if test -z "${UV_CACHE_DIR-}" && test ! -e "${XDG_CONFIG_HOME:-${HOME-}/.config}/uv/uv.toml"; then
+      export UV_CACHE_DIR="/var/cache/cluster-os-users/$USER/uv" UV_LINK_MODE="${UV_LINK_MODE-copy}"
+    fi
+  fi
 fi
 
 # Python then writes bytecode only for the modules that are imported.

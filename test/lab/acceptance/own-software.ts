@@ -66,6 +66,29 @@ function pipTests(test: Suite, lab: ServicesLab): void {
   })
 }
 
+function cacheTests(test: Suite, lab: ServicesLab): void {
+  test("own software: uv, pixi and a kernel's history use the local disk, unless the user says otherwise", async () => {
+    const ask = `from jupyter_client.manager import run_kernel
+with run_kernel(startup_timeout=600) as kernel:
+    kernel.execute_interactive("print(get_ipython().history_manager.hist_file)")`
+    const show = `echo \${UV_CACHE_DIR-own} $RATTLER_CACHE_DIR
+      /opt/cluster-os/envs/role.jupyter/*/bin/python -c ${quoteWord(ask)}`
+    const local = `${CACHE}/uv ${CACHE}/pixi\n${CACHE}/ipython/history.sqlite`
+    assert.equal(await lab.as('demo', show), local)
+    const own = '.config/uv/uv.toml .ipython/profile_default/ipython_config.py'
+    try {
+      await lab.as(
+        'demo',
+        `mkdir -p $(dirname ${own}); touch ${own}
+        echo 'c.HistoryManager.hist_file = ":memory:"' >.ipython/profile_default/ipython_config.py`,
+      )
+      assert.equal(await lab.as('demo', show), `own ${CACHE}/pixi\n:memory:`)
+    } finally {
+      await lab.as('demo', `rm -f ${own}`)
+    }
+  })
+}
+
 function condaTests(test: Suite, lab: ServicesLab): void {
   test('own software: conda activate works in a batch script with no line of set-up', async () => {
     await untilConda(lab)
@@ -120,6 +143,7 @@ ls -d ${CACHE}/conda/jq-*/ | wc -l; find ~/.conda -name 'jq-*.conda' -o -name 'b
 
 export function ownSoftwareTests(test: Suite, lab: ServicesLab): void {
   pipTests(test, lab)
+  cacheTests(test, lab)
   condaTests(test, lab)
 
   test('own software: Apptainer builds a SIF file from a folder, and runs it on three nodes', async () => {
