@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { basename, dirname, join, relative } from 'node:path'
 import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
 import { ClusterError, type Position } from '../../../agent/src/shared/errors.ts'
+import { withCurrentRights } from '../../../agent/src/shared/sys/account.ts'
 import { entriesBelow, type TreeEntry } from '../../../agent/src/shared/sys/directory-tree.ts'
 import { fileKind, listFolder, readFile, realPath } from '../../../agent/src/shared/sys/files.ts'
 import { fileBytes } from '../../../agent/src/shared/sys/large-files.ts'
@@ -46,7 +47,7 @@ const sha256Of = (bytes: Buffer | string): string =>
 /** Undefined outside a checkout, and without git. */
 function git(folder: string, ...words: string[]): string | undefined {
   try {
-    const argv = ['git', '-c', 'core.fsmonitor=false', ...words] as const
+    const argv = withCurrentRights(['git', '-c', 'core.fsmonitor=false', ...words])
     const { code, stdout } = runNow(argv, { folder, timeoutMs: GIT_TIMEOUT_MS })
     return code === 0 ? stdout : undefined
   } catch (error) {
