@@ -14,7 +14,7 @@ commands:
     waits: true
     usage: "[action] [name] [file]"
     actions:
-      add NAME FILE: add a version from an environment.yml, a lock or a packed file
+      add NAME FILE: add a version from an environment.yml, a lock, a uv or pixi project, a venv, a conda environment or a packed file
       list: list the environments and their versions
       show NAME: its state on each node
       rollback NAME: return to the previous version
@@ -24,12 +24,15 @@ commands:
       --channel <old=new>: "add, build: replace a channel; may be repeated"
       --cuda <version>: "add, build: the CUDA version, or 0 for none (add: that of the nodes' drivers)"
       --cpu-level <level>: "add, build: the x86-64 level that it needs, 1 to 4 (add: the nodes' lowest; build: 2)"
+      --extra <name>: "add, build: include an extra of a pyproject.toml; may be repeated"
+      --dependency-group <name>: "add, build: include a dependency group of a pyproject.toml; may be repeated"
+      --environment <name>: "add, build: the environment of a pixi project (default)"
       --rebuild: "add: solve again even if the file is unchanged"
       --lock: "show: print the lock of the version in use"
       --out <file>: "build: the file to write (NAME-VERSION.env)"
       --id <version>: "build: the version, to match the build for another architecture"
       --json: "list, show: print JSON"
-    examples: [add science environment.yml --wait, show science]
+    examples: [add science environment.yml --wait, add mine ./project, show science]
   data:
     about: "Data sets on each node's own disk: add, list, show, remove, rollback, build"
     bundled: operator

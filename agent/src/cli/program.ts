@@ -327,6 +327,8 @@ const LISTS = [
   'eraseDisk',
   'to',
   'channel',
+  'extra',
+  'dependencyGroup',
 ]
 
 /** cac gives one text, or a list when a flag was repeated; a single-valued flag takes the last. */

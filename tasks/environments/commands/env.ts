@@ -12,10 +12,12 @@ import { fileKind } from '../../../agent/src/shared/sys/files.ts'
 import { randomToken } from '../../../agent/src/shared/sys/random.ts'
 import { ENVIRONMENT, kindOf, shownName } from './kinds.ts'
 import { type Before, CHANGES, type EnvFlags, operate, usage, withNewest } from './operate.ts'
-import { isOrdinaryUser, ownEnvCommand } from './own-env.ts'
+import { isOrdinaryUser, ownEnvCommand, siteVariables } from './own-env.ts'
 import { buildPacked, checkOutput } from './packed.ts'
+import { type ExportRequest, readProject } from './project.ts'
+import { needsExport, sourceOf } from './project-files.ts'
 import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
-import type { Entry } from './state.ts'
+import { type Entry, textOf } from './state.ts'
 
 /** `role.NAME` replaces the environment that a role would have the nodes build. */
 const NAME = /^(?:role\.)?[a-z][a-z0-9_-]{0,31}$/
@@ -36,10 +38,13 @@ export async function command(
   if (name !== undefined && !NAME.test(name) && (act === 'build' || !OWN_NAME.test(name))) {
     throw usage(`"${name}" is not a valid environment name`, 'lowercase letters, digits, - and _')
   }
-  if (file !== undefined && fileKind(file) !== 'file') throw usage(`${file} is not a file`, example)
+  if (file !== undefined && fileKind(file) !== 'file' && fileKind(file) !== 'folder') {
+    throw usage(`${file} is not a file or a folder`, example)
+  }
   if (act === 'build') return build(name ?? '', file ?? '', flags, context)
   if (await isOrdinaryUser(flags, context)) {
-    const read = (): Recipe => recipeOf(file ?? '', flags, context)
+    const target = async () => ({ platforms: [], variables: await siteVariables(context) })
+    const read = (): Promise<Recipe> => recipeOf(file ?? '', flags, context, target)
     return ownEnvCommand(
       { kind: ENVIRONMENT, act, name: name ?? '', file: file ?? '', readRecipe: read },
       flags,
@@ -50,7 +55,15 @@ export async function command(
   return operate({ kind: ENVIRONMENT, act, name: name ?? '', add }, flags, context)
 }
 
-function recipeOf(file: string, flags: EnvFlags, context: CommandContext): Recipe {
+type Target = Pick<ExportRequest, 'platforms' | 'variables'>
+
+/** `target` is called only for a project. */
+async function recipeOf(
+  file: string,
+  flags: EnvFlags,
+  context: CommandContext,
+  target: () => Target | Promise<Target> = () => ({ platforms: [], variables: {} }),
+): Promise<Recipe> {
   const { channel = [], cuda = '', cpuLevel } = flags
   if (cpuLevel !== undefined && !/^[1-4]$/.test(cpuLevel)) {
     throw usage(`--cpu-level ${cpuLevel} is not an x86-64 level`, 'give 1, 2, 3 or 4')
@@ -63,17 +76,38 @@ function recipeOf(file: string, flags: EnvFlags, context: CommandContext): Recip
   if (!/^(?:\d+(?:\.\d+)*)?$/.test(cuda))
     throw usage(`--cuda ${cuda} is not a valid version`, '--cuda 12.4')
   const notes = new Set<string>()
-  const recipe = readRecipe(file, { replacements, cuda, note: (line) => notes.add(line) })
-  for (const line of notes) context.writeError(`${escapeLine(line)}\n`)
+  const show = (line: string): void => context.writeError(`${escapeLine(line)}\n`)
+  const source = sourceOf(file, show)
+  const choices = choicesOf(flags)
+  let recipe: Recipe
+  if (needsExport(source)) {
+    const request = { ...choices, ...(await target()) }
+    const { signal } = context
+    recipe = await readProject(source, { replacements, cuda, note: show, request, signal })
+  } else {
+    if (Object.values(choices).some((each) => each.length > 0)) {
+      const message = `${source} has no extras, dependency groups or environments to choose from`
+      throw usage(message, 'leave the option out')
+    }
+    recipe = readRecipe(source, { replacements, cuda, note: (line) => notes.add(line) })
+    for (const line of notes) show(line)
+  }
   if (cpuLevel === undefined) return recipe
   if (recipe.explicit.length > 0) throw alreadySolved(file)
   return { ...recipe, cpu_level: Number(cpuLevel) }
 }
 
+const names = (lists: readonly string[]): string[] => lists.join().split(',').filter(Boolean)
+
+function choicesOf(flags: EnvFlags): Omit<ExportRequest, keyof Target> {
+  const { extra = [], dependencyGroup = [], environment = '' } = flags
+  return { extras: names(extra), groups: names(dependencyGroup), environment }
+}
+
 const alreadySolved = (file: string): ClusterError =>
   usage(
     `--cpu-level does not apply to ${file}, which is already solved`,
-    'give its environment.yml',
+    'give its environment.yml, or its pixi.toml without pixi.lock',
   )
 
 async function added(
@@ -84,10 +118,12 @@ async function added(
 ): Promise<readonly Entry[]> {
   const { name, entries, versions } = before
   const [newest] = entries
-  const packed = await readPacked(file)
+  const packed = fileKind(file) === 'file' ? await readPacked(file) : undefined
   let entry: Entry
   if (packed === undefined) {
-    const source = await addRecipe(recipeOf(file, flags, context), flags, context)
+    const listed = before.nodes.flatMap(({ values }) => textOf(values['platform']) ?? [])
+    const target = (): Target => ({ platforms: [...new Set(listed)].toSorted(), variables: {} })
+    const source = await addRecipe(await recipeOf(file, flags, context, target), flags, context)
     const isKept = flags.rebuild !== true && versions[0]?.state !== 'failed'
     if (newest?.source === source && isKept) return entries
     entry = { version: newVersion(), source }
@@ -138,7 +174,7 @@ async function build(
     )
   }
   checkOutput(out)
-  const recipe = recipeOf(file, flags, context)
+  const recipe = await recipeOf(file, flags, context)
   if (!(await buildPacked({ name, version, recipe }, out))) return 1
   context.write(
     `written: ${escapeLine(out)}\nadd it: cluster-os env add ${name} ${escapeLine(out)}\n`,

@@ -53,6 +53,17 @@ export function readEnvironmentYml(text: string, file: string, reading: Reading)
   return { ...channels, specs, ...pipPart, variables: Object.fromEntries(variables) }
 }
 
+/** Only the variables of an environment.yml. */
+export function readVariables(
+  text: string,
+  file: string,
+  reading: Reading,
+): Record<string, string> {
+  const [root] = parseYaml(text, file)
+  const listed = entriesOf(entriesOf(root).find(({ key }) => key.text === 'variables')?.value)
+  return Object.fromEntries(readEach(listed, reading, (each) => [variableOf(each)]))
+}
+
 const isNothing = (node: YamlNode): boolean => node.kind === 'scalar' && node.value === null
 
 function itemsOf(node: YamlNode | undefined, what: string): readonly YamlNode[] {

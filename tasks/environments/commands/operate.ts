@@ -29,6 +29,9 @@ export interface EnvFlags extends ConfigFlags {
   readonly channel?: readonly string[]
   readonly cuda?: string
   readonly cpuLevel?: string
+  readonly extra?: readonly string[]
+  readonly dependencyGroup?: readonly string[]
+  readonly environment?: string
   readonly rebuild?: boolean
   readonly lock?: boolean
   readonly out?: string
@@ -80,7 +83,7 @@ export async function operate(
     const document = withRemoval(text, all, name)
     return applyDocument({ document, name: title }, view, flags, context)
   }
-  const before = { name, entries: entriesOf(all, name) ?? [], versions }
+  const before = { name, entries: entriesOf(all, name) ?? [], versions, nodes: all.nodes }
   const after = act === 'add' ? await add(before) : act === 'rollback' ? rolledBack(before) : []
   // Packing and copying may take an hour, and others may have changed the configuration since.
   const latest = await activeConfig(flags, context)
@@ -131,6 +134,7 @@ export interface Before {
   readonly name: string
   readonly entries: readonly Entry[]
   readonly versions: readonly VersionState[]
+  readonly nodes: View['nodes']
 }
 
 /** The new version, and the one in use: a version that fails never pushes that one out. */

@@ -46,6 +46,8 @@ interface Answer {
     readonly own: unknown
     readonly nodes: readonly { readonly name: string; readonly values: Fields }[]
     readonly reports: Fields
+    /** The operator's proxy and mirrors, as a user's build gets them. */
+    readonly variables?: Readonly<Record<string, string>>
   }
 }
 
@@ -82,12 +84,16 @@ async function ask(request: object, context: CommandContext, recipe?: object): P
   })
 }
 
+export async function siteVariables(context: CommandContext): Promise<Record<string, string>> {
+  return (await ask({ ask: 'view' }, context)).view?.variables ?? {}
+}
+
 export interface OwnCommand {
   readonly kind: Kind
   readonly act: string
   readonly name: string
   readonly file: string
-  readonly readRecipe: () => object
+  readonly readRecipe: () => object | Promise<object>
 }
 
 export async function ownEnvCommand(
@@ -109,12 +115,11 @@ export async function ownEnvCommand(
     timeout_s: Number.isFinite(limitMs) ? limitMs / 1000 : undefined,
     variables: Object.fromEntries(OWN_VARIABLES.map((each) => [each, context.environment(each)])),
   }
-  const answer = await ask(request, context, act === 'add' ? readRecipe() : undefined).finally(
-    () => {
-      if (!context.signal.aborted) return
-      context.writeError(`the change may already be stored; see: cluster-os ${kind.command} list\n`)
-    },
-  )
+  const recipe = act === 'add' ? await readRecipe() : undefined
+  const answer = await ask(request, context, recipe).finally(() => {
+    if (!context.signal.aborted) return
+    context.writeError(`the change may already be stored; see: cluster-os ${kind.command} list\n`)
+  })
   const { done = name, versions: [version] = [] } = answer
   if (version === undefined) context.write(`${shownName(done)} is removed\n`)
   else context.write(`${shownName(done)}/${version} is in use\n${useLine(done)}\n`)

@@ -48,7 +48,7 @@ export function throwMistakes({ mistakes }: Reading): void {
   if (first === undefined) return
   if (second === undefined) throw first
   const lines = mistakes.slice(0, MAX_LISTED).map(({ where, message, hint = '' }) => {
-    return `  ${where === undefined ? '' : formatWhere(where)}: ${message}\n    ${hint}`
+    return `  ${where === undefined ? '' : `${formatWhere(where)}: `}${message}\n    ${hint}`
   })
   if (mistakes.length > MAX_LISTED) lines.push(`  and ${mistakes.length - MAX_LISTED} more`)
   const message = [`${mistakes.length} entries cannot be used:`, ...lines].join('\n')

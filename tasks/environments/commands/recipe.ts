@@ -48,11 +48,17 @@ export function readRecipe(file: string, options: RecipeOptions): Recipe {
       'run "open-ce build env" on it, and add the opence-conda-env-*.yaml that it writes',
     )
   }
-  const nothing = { channels: [], specs: [], explicit: [], pip: [], variables: {} }
   const reading: Reading = { ...options, folders: [resolve(dirname(file))], mistakes: [] }
-  const [read] = readEach([text], reading, () => [readerOf(text, file)(text, file, reading)])
+  const recipe = recipeIn(text, file, reading)
   throwMistakes(reading)
-  return { ...nothing, ...read, cuda: options.cuda }
+  return recipe
+}
+
+/** It is complete only if `reading` has no mistakes afterwards. */
+export function recipeIn(text: string, file: string, reading: Reading): Recipe {
+  const nothing = { channels: [], specs: [], explicit: [], pip: [], variables: {} }
+  const [read] = readEach([text], reading, () => [readerOf(text, file)(text, file, reading)])
+  return { ...nothing, ...read, cuda: reading.cuda }
 }
 
 function readerOf(text: string, file: string): typeof readLock {

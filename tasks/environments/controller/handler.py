@@ -213,6 +213,7 @@ class Handler:
             "own": records,
             "nodes": [{"name": node.name, "values": node.values} for node in nodes],
             "reports": self._reports.by_name(),
+            "variables": build_variables(cluster.variables, {}) if user else {},
         }
         self.send(view=view)
 
