@@ -15,6 +15,7 @@ import { ServicesLab } from '../acceptance/lab.ts'
 import { notebookTests } from '../acceptance/notebooks.ts'
 import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
 import { ownSoftwareTests } from '../acceptance/own-software.ts'
+import { projectTests } from '../acceptance/projects.ts'
 import { assertNothingPending } from '../costs.ts'
 import { addReleaseDisk } from './disk.ts'
 
@@ -34,6 +35,7 @@ jobOptionTests(test, lab)
 dataSetTests(test, lab)
 ownSoftwareTests(test, lab)
 ownEnvironmentTests(test, lab)
+projectTests(test, lab)
 notebookTests(test, lab)
 classroomTests(test, lab)
 assignmentTests(test, lab)
