@@ -32,7 +32,7 @@ commands:
       --out <file>: "build: the file to write (NAME-VERSION.env)"
       --id <version>: "build: the version, to match the build for another architecture"
       --json: "list, show: print JSON"
-    examples: [add science environment.yml --wait, add mine ./project, show science]
+    examples: [add science environment.yml --wait, show science]
   data:
     about: "Data sets on each node's own disk: add, list, show, remove, rollback, build"
     bundled: operator
