@@ -67,4 +67,4 @@ def install_package(spec: str, prefix: Path, job: Job) -> None:
         channels=["conda-forge"], specs=[spec], explicit=[], pip=[], variables={}, cuda="0"
     )
     prefix.mkdir()
-    conda.install(solver.solve(recipe, job.cache), prefix, job.work, job.work / "unpacked")
+    conda.install(solver.solve(recipe, job.work), prefix, job.work, job.work / "unpacked")
