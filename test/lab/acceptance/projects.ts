@@ -88,20 +88,23 @@ export function projectTests(test: Suite, lab: ServicesLab): void {
   })
 
   test('projects: a conda environment with a package from pip works on another node', () => {
-    const make = `micromamba create -qy -r $local -p $local/env python=3.12 pip humanize=4.9.0
+    const make = `HOME=$local micromamba create -qy -p $local/env python=3.12 pip humanize=4.9.0
       $local/env/bin/pip install -q .`
     return addAndImport(lab, make, '$local/env')
   })
 
-  test("projects: root adds a user's pyproject.toml for everybody, exported as that user", () =>
-    inFolder(lab, async (folder) => {
-      await lab.as('demo', written(folder, PACKAGE))
-      const added = await lab.operator.operate(`env add project ${folder} --wait --timeout 15m`)
-      assert.equal(added.exitCode, 0, added.stderr)
-      assert.match(added.stderr, /pyproject\.toml is exported as its owner, demo/)
-      await untilThere(lab.nodes[2], 'test -e /opt/cluster-os/modules/project/.modulerc.lua')
-      await importOnNode3(lab, 'project')
-      assert.equal(await lab.as('demo', `ls -A ${folder}`), 'pyproject.toml\nsrc')
-      await lab.operator.operated('env remove project')
-    }))
+  test.campaign(
+    "projects: root adds a user's pyproject.toml for everybody, exported as that user",
+    () =>
+      inFolder(lab, async (folder) => {
+        await lab.as('demo', written(folder, PACKAGE))
+        const added = await lab.operator.operate(`env add project ${folder} --wait --timeout 15m`)
+        assert.equal(added.exitCode, 0, added.stderr)
+        assert.match(added.stderr, /pyproject\.toml is exported as its owner, demo/)
+        await untilThere(lab.nodes[2], 'test -e /opt/cluster-os/modules/project/.modulerc.lua')
+        await importOnNode3(lab, 'project')
+        assert.equal(await lab.as('demo', `ls -A ${folder}`), 'pyproject.toml\nsrc')
+        await lab.operator.operated('env remove project')
+      }),
+  )
 }
