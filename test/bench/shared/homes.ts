@@ -39,7 +39,7 @@ interface Work {
 
 const VENV = 'python3 -m venv v'
 const CLONE = `git clone -q file://${LOCAL}/source c`
-const INSTALL = `v/bin/pip -q install --no-compile ${OFFLINE} ${PACKAGES}`
+const INSTALL = `v/bin/python -m pip -q install --no-compile ${OFFLINE} ${PACKAGES}`
 const AGAINST_LOCAL: [Work, target: number][] = [
   [{ id: 'venv', title: '`python3 -m venv`', command: VENV }, 5],
   [{ id: 'pip', title: '`pip --version` in it', before: VENV, command: 'v/bin/pip --version' }, 8],
@@ -60,7 +60,7 @@ const AGAINST_UNLEASED: Work[] = [
     id: 'uninstall',
     title: '`pip uninstall`',
     before: `${VENV} && ${INSTALL}`,
-    command: `v/bin/pip -q uninstall -y ${PACKAGES}`,
+    command: `v/bin/python -m pip -q uninstall -y ${PACKAGES}`,
     needsTools: true,
   },
   {
@@ -92,7 +92,8 @@ async function packets(node: TestNode): Promise<number> {
 /** Seconds, and the packets that the node has sent to the mesh. */
 async function measure(node: TestNode, top: string, work: Work): Promise<[number, number]> {
   const folder = `${top}/${++folders}`
-  await node.read(asUser('demo', `mkdir -p ${folder} && cd ${folder} && ${work.before ?? ':'}`))
+  const sooner = folder.replace(UNLEASED, HOME)
+  await node.read(asUser('demo', `mkdir -p ${sooner} && cd ${sooner} && ${work.before ?? ':'}`))
   const sent = await packets(node)
   const took = await timed(node, asUser('demo', `cd ${folder} && ${work.command}`))
   return [took, (await packets(node)) - sent]
