@@ -42,7 +42,7 @@
     asks: [{ match: "grep -v -e '.tar: : Warning: '", stdout: "same\n/\na\n" }]
   expect:
     status: changed
-    changes: [set attributes of /srv/d, set attributes of /srv/d/a]
+    changes: [set attributes of /srv/d/a, set attributes of /srv/d]
     result: { files: ["", a] }
 - name: is done when creates is there
   params: { src: a.tar, dest: /srv/d, creates: /srv/d }
