@@ -10,7 +10,7 @@ argument_specs:
         context: {read_by: [users, jupyterhub]}
       shared_folder_leases:
         description: >-
-          `false` stops the nodes from caching folders for a quarter of a second. Small files are then several times slower.
+          `false` stops the nodes from caching folders for a quarter of a second. Small files are then slower.
         type: bool
         default: true
       shared_brick_folder:

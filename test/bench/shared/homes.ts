@@ -16,7 +16,7 @@ tr '\\0' '\\n' </proc/$(systemctl show -P MainPID cluster-os-shared)/cmdline |
 const SOURCES = `set -e; mkdir -p ${LOCAL}/source; cd ${LOCAL}/source
 for n in $(seq 300); do mkdir -p d$((n % 20)); seq $n 900 >d$((n % 20))/f$n; done
 git init -q; git add .; git -c user.name=demo -c user.email=demo@localhost commit -qm files; git gc -q`
-const TOOLS = `set -e; cd ${LOCAL}; test -d tools || python3 -m venv tools
+const TOOLS = `set -e; cd ${LOCAL}; test -x tools/bin/pip || python3 -m venv tools
 tools/bin/pip -q install uv; tools/bin/pip -q download -d wheels ${PACKAGES}`
 const OFFLINE = `--no-index --find-links ${LOCAL}/wheels`
 const UV = `${LOCAL}/tools/bin/uv -q --cache-dir ${LOCAL}/uv`
