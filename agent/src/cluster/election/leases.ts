@@ -32,11 +32,11 @@ interface HeldLease extends Won {
   mandate: QuorumCertificateStatement | undefined
 }
 
-/** The latest renewal request and its replies. */
+/** A renewal request and its replies. */
 interface Round {
   readonly sequence: number
   readonly sentMs: number
-  readonly tallies: ReadonlyMap<string, Tally>
+  readonly tallies: Map<string, Tally>
   readonly answered: Set<NodeId>
 }
 
@@ -44,12 +44,17 @@ export class LeaderLeases {
   readonly #runtime: Runtime
   readonly #port: LeaderLeasesPort
   readonly #tenures = new Map<string, HeldLease>()
-  #round: Round | undefined
+  /** The requests whose replies can still extend a lease, oldest first. */
+  #rounds: readonly Round[] = []
   #sequence = 0
 
   constructor(runtime: Runtime, port: LeaderLeasesPort) {
     this.#runtime = runtime
     this.#port = port
+  }
+
+  get #round(): Round | undefined {
+    return this.#rounds.at(-1)
   }
 
   has(role: string): boolean {
@@ -96,6 +101,8 @@ export class LeaderLeases {
     const tenure = this.#tenures.get(role)
     if (tenure === undefined) return
     this.#tenures.delete(role)
+    // The voters may release the role now, so their earlier replies must not renew a later tenure.
+    for (const { tallies } of this.#rounds) tallies.delete(role)
     this.#port.ended(role, reason, tenure.mandate !== undefined)
   }
 
@@ -106,7 +113,7 @@ export class LeaderLeases {
   heardRenewal(from: NodeId): void {
     const round = this.#round
     if (round === undefined || this.#runtime.moment.nowMs - round.sentMs < RENEW_MS / 2) return
-    // Let the current round finish first, or its replies in transit would be discarded.
+    // While replies are late, more requests would only add to the load.
     const isThrough = [...round.tallies.values()].every((tally) => tally.isEnough)
     if (isThrough && this.#port.voterSets.isVoter(from)) this.#renew()
   }
@@ -119,7 +126,7 @@ export class LeaderLeases {
     const tallies = new Map(this.roles().map((role) => [role, new Tally()]))
     const sentMs = moment.nowMs
     const round = { sequence: this.#sequence, sentMs, tallies, answered: new Set<NodeId>() }
-    this.#round = round
+    this.#rounds = [...this.#rounds.filter((each) => sentMs - each.sentMs < HOLD_MS), round]
     this.#ask(round, 0)
   }
 
@@ -151,14 +158,21 @@ export class LeaderLeases {
     }
   }
 
-  /** Handles a renewal reply. Returns true if it is a voter's valid reply to the current round. */
+  /**
+   * Counts a reply for the request that it answers, even if later ones have been sent. Returns true
+   * if it is a voter's valid reply.
+   */
   renewed(from: NodeId, message: RenewedMessage): boolean {
     const { voterSets } = this.#port
-    const round = this.#round
-    if (message.sequence !== round?.sequence || !voterSets.isVoter(from)) return false
+    const round = this.#rounds.find(({ sequence }) => sequence === message.sequence)
+    if (round === undefined || !voterSets.isVoter(from)) return false
     const successor = voterSets.counting(message.successor)
     if (successor === undefined) return false
-    for (const tally of round.tallies.values()) tally.need(successor)
+    for (const tally of round.tallies.values()) {
+      // The successor that this reply reports may have become the current set since the request.
+      tally.needAll(voterSets.counted)
+      tally.need(successor)
+    }
     this.#count(round, from, message.refused)
     return true
   }
