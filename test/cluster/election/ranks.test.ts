@@ -10,6 +10,8 @@ const test = suite('cluster/election/ranks')
 
 const ROLE = 'mesh'
 const MINUTE_MS = 60_000
+const WIRED = { tier: 0, sinceMs: 0 }
+const WIFI = { tier: 20, sinceMs: -60 * MINUTE_MS }
 
 /** Tries simulator seeds until the last machine's id ranks first. */
 function drawn(): { readonly world: ElectionWorld; readonly comer: SimVoter } {
@@ -48,6 +50,16 @@ test('an id chosen to rank first ranks below members with longer uptime', () => 
   world.run(world.nowMs + 10_000)
   const next = world.nodes.find((node) => world.holds(node, ROLE))
   assert.ok(next !== undefined && next !== comer)
+})
+
+test('wired machines rank first as voters, even if those on wifi have been up for longer', () => {
+  const ids = new ElectionWorld({ seed: 1, nodes: 8 }).nodes.map(({ id }) => id)
+  const wired = ids.slice(5)
+  const peers = new Peers(simSuite)
+  const well = { isHere: true, mayCoordinate: true, isHealthy: true, roles: [] }
+  const of = (id: string) => (wired.some((each) => each === id) ? WIRED : WIFI)
+  peers.set(ids.map((id) => ({ id, ...well, ...of(id) })))
+  assert.deepEqual(peers.candidates('voters', 0).slice(0, 3).toSorted(), wired.toSorted())
 })
 
 test.run()

@@ -1,5 +1,5 @@
-// Goal: a slow network costs no lease and never gives a role two holders, and the best-connected
-// machines vote. Method: the election simulator, with fixed delays.
+// Goal: a slow network costs no lease and never gives a role two holders.
+// Method: the election simulator, with fixed delays.
 import assert from 'node:assert/strict'
 import { suite } from '../../harness.ts'
 import { seed } from '../../seed.ts'

@@ -53,8 +53,8 @@ export class Peers {
   }
 
   /**
-   * Preferred members come first. The rest are ranked by health, having the role, uptime, and
-   * finally a hash of role and id, which spreads the roles over the nodes.
+   * Preferred members come first. The rest are ranked by health, having the role, tier, uptime,
+   * and finally a hash of role and id, which spreads the roles over the nodes.
    */
   candidates(role: string, nowMs: number): NodeId[] {
     const ranked = [...this.#peers.values()]
@@ -69,14 +69,15 @@ export class Peers {
   isBetter(one: NodeId, other: NodeId, role: string, nowMs: number): boolean {
     const [a, b] = [this.#peers.get(one), this.#peers.get(other)]
     if (a === undefined || b === undefined) return b === undefined
-    const [rankA, rankB] = [a, b].map((peer) => this.#rank(peer, role, nowMs).slice(0, 3))
+    const [rankA, rankB] = [a, b].map((peer) => this.#rank(peer, role, nowMs).slice(0, -1))
     return compare(rankA ?? [], rankB ?? []) < 0
   }
 
   #rank(peer: Peer, role: string, nowMs: number): (number | string)[] {
     const uptime = UPTIME_STEPS_MS.filter((step) => nowMs - peer.sinceMs >= step).length
     const isCarrier = peer.roles.includes(role)
-    return [peer.isHealthy ? 0 : 1, isCarrier ? 0 : 1, -uptime, this.#hash(role, peer.id)]
+    const { id, isHealthy, tier = 0 } = peer
+    return [isHealthy ? 0 : 1, isCarrier ? 0 : 1, tier, -uptime, this.#hash(role, id)]
   }
 
   /** Cached, because candidates are ranked repeatedly while many nodes join. */

@@ -18,6 +18,8 @@ export interface Peer {
   /** Whether its certificate allows it to coordinate. */
   readonly mayCoordinate: boolean
   readonly isHealthy: boolean
+  /** From placement/tiers.ts: lower is better, and the default is 0. */
+  readonly tier?: number
   /** Since when it has been present or absent, on our monotonic clock. */
   readonly sinceMs: number
   /** The roles in its record. A member that has a role is preferred as its coordinator. */

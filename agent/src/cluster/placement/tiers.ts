@@ -1,5 +1,6 @@
-// How well each member suits a leader or a server. A vacancy goes to the lowest tier.
+// How well each member suits a leader, a server or a voter. A vacancy goes to the lowest tier.
 import { isPresent, type MemberView } from '../node/member-view.ts'
+import type { Details } from '../node/parse-details.ts'
 
 const WIFI = 20
 /** A laptop may be closed or carried away. */
@@ -10,20 +11,22 @@ const BATTERY = 10
  */
 const MEMORY_BYTES = [2.5 * 2 ** 30, 6.5 * 2 ** 30]
 
-const isEarlier = ({ details }: MemberView): boolean =>
+type Machine = Pick<MemberView, 'id' | 'state'> & { readonly details?: Details | undefined }
+
+const isEarlier = ({ details }: Machine): boolean =>
   details !== undefined && details.cpu?.architecture === undefined
 
 /**
  * Returns the tier by node id. All tiers are 0 while a member of an earlier release is up, because
  * all nodes must choose the same next server.
  */
-export function tiersOf(members: readonly MemberView[]): (id: string) => number {
+export function tiersOf(members: readonly Machine[]): (id: string) => number {
   if (members.filter(isPresent).some(isEarlier)) return () => 0
   const tiers = new Map<string, number>(members.map((member) => [member.id, tierOf(member)]))
   return (id) => tiers.get(id) ?? 0
 }
 
-function tierOf({ details: { wifi, battery, memory } = {} }: MemberView): number {
+function tierOf({ details: { wifi, battery, memory } = {} }: Machine): number {
   const small = MEMORY_BYTES.filter((bytes) => (memory?.bytes ?? bytes) < bytes).length
   return (wifi ? WIFI : 0) + (battery ? BATTERY : 0) + small
 }

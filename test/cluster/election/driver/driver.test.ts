@@ -88,6 +88,22 @@ test('a member with only later protocol versions counts as absent in elections',
   assert.deepEqual(elections.newcomers().toSorted(), ids.toSorted())
 })
 
+test('elections learn from its details that a member is on wifi', () => {
+  const stage = new Stage(3)
+  const { gossip, id: wireless } = stage.node(0)
+  assert.ok(gossip)
+  const cpu = { architecture: 'x86_64' }
+  gossip.latestDetailsOf = ({ id }) => Buffer.from(JSON.stringify({ cpu, wifi: id === wireless }))
+  const { elections } = electionsOn(stage, join(place, 'tiers'))
+  const slower: string[] = []
+  elections.input = (input) => {
+    if (input.kind !== 'peers') return
+    slower.push(...input.peers.filter(({ tier = 0 }) => tier > 0).map(({ id }) => id))
+  }
+  elections.start()
+  assert.deepEqual(slower, [wireless])
+})
+
 test('a handover to a node that cannot take the role is refused with a reason', () => {
   const stage = new Stage(3)
   const { elections } = electionsOn(stage, join(place, 'moving'))

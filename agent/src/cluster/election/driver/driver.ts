@@ -10,6 +10,8 @@ import { isHere } from '../../gossip/state/member-table.ts'
 import type { Input as GossipInput } from '../../gossip/state/types.ts'
 import { isCompatible } from '../../gossip/state/version.ts'
 import type { TrustStore } from '../../identity/trust/trust-store.ts'
+import { readDetails } from '../../node/parse-details.ts'
+import { tiersOf } from '../../placement/tiers.ts'
 import { suite } from '../../protocol/crypto/suite.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import type { QuorumCertificateStatement, Signer } from '../../protocol/statement.ts'
@@ -187,6 +189,13 @@ export class Elections {
     const { gossip, trustStore } = this.#port
     const nowMs = sinceBoot()
     const peers: Peer[] = []
+    const tierOf = tiersOf(
+      [...gossip.memberTable.all()].map((member) => ({
+        id: member.id,
+        state: gossip.stateOf(member),
+        details: readDetails(gossip.latestDetailsOf(member)),
+      })),
+    )
     for (const member of gossip.memberTable.all()) {
       const { id, record } = member
       // A member with no common protocol version can neither vote nor coordinate for us.
@@ -197,7 +206,8 @@ export class Elections {
       const { health, roles } = record.body
       const isShort = health?.isShortOfMemory === true || health?.isShortOfDisk === true
       const isHealthy = health?.isUnhealthy !== true && !isShort
-      peers.push({ id, ...since, mayCoordinate: trustStore.mayCoordinate(id), isHealthy, roles })
+      const mayCoordinate = trustStore.mayCoordinate(id)
+      peers.push({ id, ...since, mayCoordinate, isHealthy, tier: tierOf(id), roles })
     }
     for (const id of this.#since.keys()) {
       if (gossip.memberTable.get(id) === undefined) this.#since.delete(id)
