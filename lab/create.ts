@@ -26,7 +26,7 @@ export async function createCluster(
   await Promise.all(nodes.map((node) => copyPacked(node, packed)))
   const seed = newSeed(operator)
   if (users !== undefined && services.includes('users')) {
-    await putFounding(nodes, signFounding(lab, operator, seed, services, users))
+    await putFounding(nodes, await signFounding(lab, operator, seed, services, users))
   }
   await joinNodes(nodes, deb, seed)
 }

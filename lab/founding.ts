@@ -41,13 +41,13 @@ interface Founding {
   readonly state: string
 }
 
-export function signFounding(
+export async function signFounding(
   lab: Lab,
   operator: Operator,
   seedText: string,
   services: readonly string[],
   { password, others = [] }: FirstUsers,
-): Founding {
+): Promise<Founding> {
   const seed = parseSeed(seedText, 'the seed')
   const sealed = sealValue(
     hashPassword(password, 'sha512', { rounds: 5000 }, randomFraction),
@@ -65,7 +65,7 @@ export function signFounding(
   if (signed === undefined) throw new Error('the first configuration is not signed')
   const { version, document: digest, date, signer } = signed.body
   const folder = join(lab.folder, 'founding')
-  storeDocuments(folder, nodeIdOf(seed.clusterId), [
+  await storeDocuments(folder, nodeIdOf(seed.clusterId), [
     { version, digest, date, operator: seed.operator.body.name, key: nodeIdOf(signer), text },
   ])
   return { password, file, state: readFileSync(join(folder, 'desired'), 'utf8') }

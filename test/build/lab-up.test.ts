@@ -21,13 +21,13 @@ const folder = mkdtempSync(join(tmpdir(), 'lab-up-'))
 const log = join(folder, 'up.log')
 test.after(() => rmSync(folder, { recursive: true }))
 
-test('each lab of the same keys starts with a signed version 1 that has its user and services', () => {
+test('each lab of the same keys starts with a signed version 1 that has its user and services', async () => {
   const lab = makeLab(RUN_UP, 0, folder)
   const operator = new Operator(lab, 'operator', 'users,slurm')
   const seed = operator.seed('first')
   const { clusterId, discoverySecret } = parseSeed(seed, 'seed')
   for (const services of [['users', 'slurm'], ['users']]) {
-    const { file, state } = signFounding(lab, operator, seed, services, {
+    const { file, state } = await signFounding(lab, operator, seed, services, {
       password: 'secret',
       others: ['other'],
     })

@@ -95,7 +95,7 @@ async function withAgent<T>(use: (socket: string) => Promise<T>, found = [FOUND]
     log: () => undefined,
     reload: () => ['hints', 'port'],
     add: (statements: readonly string[]) =>
-      statements.map((text) => `${Buffer.from(text, 'base64').length} bytes`),
+      Promise.resolve(statements.map((text) => `${Buffer.from(text, 'base64').length} bytes`)),
   }
   const socket = at('agent.sock')
   const server = await serveUnix(socket, (line, answer) =>

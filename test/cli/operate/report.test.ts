@@ -74,7 +74,7 @@ test("sealed values and wifi passwords are found in a node's files, also in a br
     const discoverySecret = new Uint8Array(32).fill(7)
     new Store(root).keepMembership({ clusterId: new Uint8Array(32), discoverySecret, ipv4: 1 }, [])
     const text = `roles: {a: {secrets: {b: "${sealValue('sleepy badger', discoverySecret)}"}}}`
-    storeDocuments(root, 'lab', [{ version: 1, digest: '', date: 0, operator: '', text }])
+    await storeDocuments(root, 'lab', [{ version: 1, digest: '', date: 0, operator: '', text }])
     for (const name of ['cluster-os', 'wpa_supplicant']) mkdirSync(`${root}/${name}`)
     writeFileSync(`${root}/cluster-os/agent.yml`, `state: ${root}\nidentity: "${root}"\n`)
     const seed = "\ufeffwifi: {ssid: a, password: 'it''s, #1'\r\n"

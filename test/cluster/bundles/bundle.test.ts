@@ -26,8 +26,7 @@ import {
 } from '../../../agent/src/cluster/bundles/bundle.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
 import { type ClusterError, formatWhere, type Where } from '../../../agent/src/shared/errors.ts'
-import { writeTree } from '../../../agent/src/shared/sys/directory-tree.ts'
-import { disk } from '../../../agent/src/shared/sys/durable-write.ts'
+import { writeTreeDurably } from '../../../agent/src/shared/sys/directory-tree.ts'
 import { suite } from '../../harness.ts'
 
 const test = suite('cluster/bundles/bundle')
@@ -51,11 +50,11 @@ function roleFolder(files: Record<string, string> = {}, name = 'role'): string {
   return join(folder, name)
 }
 
-test('a folder comes out of its bundle as it went in', () => {
+test('a folder comes out of its bundle as it went in', async () => {
   const role = roleFolder({ 'templates/motd.j2': 'hello\n', 'files/look*': '#!/bin/sh\n' })
   const bundle = readBundle(buildBundle(role))
   const out = join(folder, 'out')
-  unpackBundle(bundle, out)
+  await unpackBundle(bundle, out)
   assert.deepEqual(
     new Set(readdirSync(out, { recursive: true, encoding: 'utf8' })),
     new Set(readdirSync(role, { recursive: true, encoding: 'utf8' })),
@@ -303,23 +302,22 @@ test('a forged bundle without a mistake is read, so the refusals are for theirs'
   assert.throws(() => readBundle(Buffer.from('null\n')), { code: 'BUNDLE' })
 })
 
-test('a folder is complete or not there, and no link is followed', () => {
+test('a folder is complete or not there, and no link is followed', async () => {
   const bundle = readBundle(buildBundle(roleFolder()))
   const out = join(folder, 'out')
   // What a process left that was ended in the middle.
   mkdirSync(join(folder, '.out.new'))
   writeFileSync(join(folder, '.out.new', 'half'), '')
-  const ended = new Error('ended')
-  const broken = { ...disk, rename: () => assert.fail(ended) }
-  assert.throws(() => writeTree(out, bundle.files, broken), ended)
+  const unwritable = { path: 'role.yml/below', isExecutable: false, content: new Uint8Array() }
+  await assert.rejects(writeTreeDurably(out, [...bundle.files, unwritable]))
   assert.equal(existsSync(out), false)
-  unpackBundle(bundle, out)
+  await unpackBundle(bundle, out)
   assert.deepEqual(readdirSync(out).toSorted(), ['role.yml', 'site.yml'])
   writeFileSync(join(out, 'mark'), '')
-  unpackBundle(bundle, out)
+  await unpackBundle(bundle, out)
   assert.ok(existsSync(join(out, 'mark')), 'what was complete was written again')
   symlinkSync(join(folder, 'elsewhere'), join(folder, 'link'))
-  assert.throws(() => unpackBundle(bundle, join(folder, 'link')), { code: 'BUNDLE' })
+  await assert.rejects(unpackBundle(bundle, join(folder, 'link')), { code: 'BUNDLE' })
 })
 
 test.run()

@@ -30,6 +30,7 @@ import {
   secret,
 } from '../identity/cluster.ts'
 import { handClock } from '../manual-clock.ts'
+import { written } from '../slow-disk.ts'
 
 const test = suite('cluster/bundles/installed')
 
@@ -93,7 +94,7 @@ class Node {
     const more = floor === undefined ? '' : `, floor: ${floor}`
     this.desired = parseDesired(`roles: {${role}: {bundle: ${bundle}${more}}}`, 'it')
     this.bundles.look()
-    await new Promise(setImmediate)
+    await written()
     return this.isReady(role)
   }
 
@@ -132,6 +133,7 @@ test('a bundle that a member has comes from there, and until then the role rests
   assert.match(node.warning, /the role web is blocked here: no member has its bundle/)
   node.away.set(digest, bytes ?? new Uint8Array())
   await node.clock.pass(5000)
+  await written()
   assert.deepEqual([node.isReady(), node.warning], [true, ''])
 })
 
@@ -145,8 +147,7 @@ test('a bundle requested during another download is fetched right after it', asy
   assert.equal(await node.wants(slow), false)
   assert.equal(await node.wants(next), false)
   arrival.resolve(bytes)
-  await node.clock.pass(0)
-  await node.clock.pass(0)
+  await written()
   assert.equal(node.isReady(), true)
 })
 
@@ -224,6 +225,7 @@ test('a floor that cannot be kept lets no role begin, and the agent goes on', as
   assert.equal(await node.wants(digest, '1.0.0'), false)
   rmSync(floors, { recursive: true })
   await node.clock.pass(5000)
+  await written()
   assert.equal(node.isReady(), true)
 })
 

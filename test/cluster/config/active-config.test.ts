@@ -11,6 +11,7 @@ import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-i
 import type { ConfigStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { suite } from '../../harness.ts'
 import { hand, member, NOW, OPERATOR } from '../identity/cluster.ts'
+import { written } from '../slow-disk.ts'
 
 const test = suite('cluster/config/active-config')
 const MEMBERS = ['a', 'b', 'c', 'd', 'e'].map((name) => member(name).id)
@@ -81,18 +82,15 @@ class Node {
   async hears(config: ConfigStatement | undefined): Promise<void> {
     this.signed = config
     this.state.look()
-    await settled()
+    await written()
   }
 
   /** The time after which it tries again. */
   async waits(): Promise<void> {
     this.#due?.()
-    await settled()
+    await written()
   }
 }
-
-/** All that waits for nothing but promises is done by the next turn of the loop. */
-const settled = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
 let node: Node
 test.before.each(() => {

@@ -15,13 +15,15 @@ import type { RoleWork } from '../../../agent/src/cluster/reconciler/assignment.
 import { ROOT } from '../../../lab/site.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
+import { written } from '../slow-disk.ts'
 
 const top = mkdtempSync(join(tmpdir(), 'cluster-os-controller-'))
 const children: ChildProcess[] = []
 const test = suite('cluster/controllers/controller')
 
-test.after(() => {
+test.after(async () => {
   for (const child of children) child.kill()
+  await written()
   rmSync(top, { recursive: true })
 })
 
@@ -90,6 +92,7 @@ test('a controller outlives the agent, and is replaced only after new files were
   startProgram(first.folder)
   await first.until(() => first.controller.readiness.isReady)
   await first.controller.close()
+  await written()
   const { seen, controller, until } = agent(first.folder)
   controller.run(launchOf('2'), false)
   await until(() => controller.readiness.isReady)

@@ -23,10 +23,7 @@ import {
 } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
 import { joinByFile, seedFailure } from '../../../agent/src/cluster/node/join.ts'
-import {
-  storedPeerAddresses,
-  storePeerAddresses,
-} from '../../../agent/src/cluster/node/peer-cache.ts'
+import { storedPeerAddresses, storePeers } from '../../../agent/src/cluster/node/peer-cache.ts'
 import type { Address } from '../../../agent/src/cluster/protocol/encoding/address.ts'
 import { suite } from '../../harness.ts'
 import {
@@ -118,13 +115,13 @@ test('a seed of the same cluster is no failure, and checking a seed does not joi
   assert.equal(seedFailure(store, file), undefined)
 })
 
-test("the seed's hints survive restarts and changes of the cached peers", () => {
+test("the seed's hints survive restarts and changes of the cached peers", async () => {
   const hint: Address = { family: 4, host: '10.0.0.1', port: 4665 }
   const seed = seedBy({ hints: [hint] })
   writeFileSync(join(folder, 'seed.yml'), seedText(seed), { mode: 0o600 })
   joinHere()
   const state = join(folder, 'state')
-  storePeerAddresses(state, 'peers', [{ ...hint, host: '10.0.1.7' }])
+  await storePeers(state, [{ ...hint, host: '10.0.1.7' }])
   assert.deepEqual(storedPeerAddresses(state, 'hints'), [hint])
 })
 
@@ -166,16 +163,16 @@ test('joining another cluster archives the old state and starts without it', () 
   assert.ok(areThere().every(Boolean))
 })
 
-test('unchanged addresses are not written again', () => {
+test('unchanged addresses are not written again', async () => {
   const state = join(folder, 'state')
   const place: Address = { family: 4, host: '10.0.0.1', port: 4665 }
-  const write = (host: string): number => {
-    storePeerAddresses(state, 'peers', [{ ...place, host }])
+  const write = async (host: string): Promise<number> => {
+    await storePeers(state, [{ ...place, host }])
     return statSync(join(state, 'peers')).ino
   }
-  const first = write('10.0.0.1')
-  assert.equal(write('10.0.0.1'), first)
-  assert.notEqual(write('10.0.0.2'), first)
+  const first = await write('10.0.0.1')
+  assert.equal(await write('10.0.0.1'), first)
+  assert.notEqual(await write('10.0.0.2'), first)
 })
 
 test.run()

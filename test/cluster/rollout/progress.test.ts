@@ -7,6 +7,7 @@ import type { RoleWork } from '../../../agent/src/cluster/reconciler/assignment.
 import { NodeProgress } from '../../../agent/src/cluster/rollout/progress.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
+import { written } from '../slow-disk.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-progress-'))
 process.on('exit', () => rmSync(folder, { recursive: true }))
@@ -41,6 +42,7 @@ test('a run that the installation has broken does not hold up an upgrade, and a 
   const old = progressOf(clock)
   old.take('files', { version: 'old', state: 'ok' })
   old.take('files', { version: 'old', state: 'failed', message: 'no such file' })
+  await written()
   const progress = progressOf(clock)
   progress.dropInterruptedRuns([work])
   progress.watch([work])

@@ -11,6 +11,7 @@ import { Probe } from '../../../agent/src/cluster/rollout/readiness.ts'
 import { PublishedValues } from '../../../agent/src/cluster/rollout/values.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
+import { written } from '../slow-disk.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-os-values-'))
 process.on('exit', () => rmSync(folder, { recursive: true }))
@@ -73,9 +74,10 @@ test("a transfer is shown by its node-local name, else with the role's message",
   assert.equal(shown({ message: 'broken', isOverdue: true }, 'aa'), 'broken')
 })
 
-test('the values of a node that is down outlast a restart, and end when it has left', () => {
+test('the values of a node that is down outlast a restart, and end when it has left', async () => {
   const members = [member('b', '{"x":1}'), member('c', 'no JSON')]
   valuesOf('others').values.remember(['web'], members, [node('b'), node('c')])
+  await written()
   const { values } = valuesOf('others')
   values.remember(['web'], [], [node('b', 'down')])
   assert.deepEqual(values.byName('web', [node('b'), node('c')]), { b: { x: 1 } })

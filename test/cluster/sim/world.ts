@@ -141,7 +141,7 @@ export class World {
   cutPower(node: SimNode): void {
     const { files } = node.machine
     files.failWithinWrite(this.prng)
-    if (node.gossip !== undefined) this.cluster.memoryOf(node.machine)?.write()
+    if (node.gossip !== undefined) void this.cluster.memoryOf(node.machine)?.write()
     this.kill(node)
     files.cutPower(this.prng)
   }
@@ -152,7 +152,7 @@ export class World {
     const { life } = node
     this.at(this.nowMs + 500, () => {
       if (node.life !== life) return
-      this.cluster.memoryOf(node.machine)?.write()
+      void this.cluster.memoryOf(node.machine)?.write()
       this.kill(node)
     })
   }
@@ -226,7 +226,7 @@ export class World {
     if (node.gossip === undefined) return
     this.#handle(node, input)
     // The agent also persists an operator's statements before it replies.
-    if (input.kind === 'statements') this.cluster.memoryOf(node.machine)?.write()
+    if (input.kind === 'statements') void this.cluster.memoryOf(node.machine)?.write()
   }
 
   /** Delivers a datagram with an arbitrary source address. */

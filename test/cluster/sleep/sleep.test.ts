@@ -18,11 +18,15 @@ import { Sleepers, sleptSeconds } from '../../../agent/src/cluster/sleep/sleeper
 import { broadcastAddress, isInNetwork } from '../../../agent/src/shared/net/wake-on-lan.ts'
 import { suite } from '../../harness.ts'
 import { handClock } from '../manual-clock.ts'
+import { written } from '../slow-disk.ts'
 
 const test = suite('cluster/sleep')
 
 const folder = mkdtempSync(join(tmpdir(), 'sleep-'))
-test.after(() => rmSync(folder, { recursive: true }))
+test.after(async () => {
+  await written()
+  rmSync(folder, { recursive: true })
+})
 
 const CARDS = [{ mac: '02:00:00:00:00:01', ipv4: '192.0.2.5' }]
 const idOf = (name: string): string => `ed25519:${name}`
@@ -104,6 +108,7 @@ test('a sleeper is remembered after gossip has forgotten it, and is down if it d
   const sleeper = member('a', { sleep: { sinceS: 0, sleptS: 100, cards: CARDS } })
   assert.equal(new Sleepers(port).mark([sleeper])[0]?.state, 'asleep')
   await clock.pass(3 * 86_400_000)
+  await written()
   const restarted = new Sleepers(port)
   restarted.mark([])
   const [kept] = restarted.forgotten([])
@@ -126,10 +131,12 @@ test('a node counts its sleep, and keeps its file until it has caught up', async
   const clock = handClock()
   new OwnSleep(clock, folder).sleep(CARDS)
   await clock.pass(7_200_000)
+  await written()
   const booted = new OwnSleep(clock, folder)
   assert.deepEqual(booted.report, { sleptS: 7200, isWaking: true })
   assert.ok(existsSync(join(folder, 'asleep')))
   booted.caughtUp()
+  await written()
   assert.deepEqual(new OwnSleep(clock, folder).report, { sleptS: 7200 })
 })
 

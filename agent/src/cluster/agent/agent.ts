@@ -4,6 +4,7 @@
 import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
 import { openUdp, type UdpAddress, type UdpPort } from '../../shared/net/udp.ts'
 import { serveUnix, type UnixServer } from '../../shared/net/unix.ts'
+import { finishWrites } from '../../shared/sys/background-write.ts'
 import { type Clock, systemClock } from '../../shared/sys/clock.ts'
 import { afterReading } from '../../shared/sys/event-loop.ts'
 import type { DesiredState } from '../config/active-config.ts'
@@ -17,7 +18,7 @@ import { isStrictKey, publicKeyOf } from '../identity/keys.ts'
 import { TrustStore } from '../identity/trust/trust-store.ts'
 import { HealthMonitor } from '../node/health.ts'
 import { linksBy } from '../node/interfaces.ts'
-import { PeerCache, storePeerAddresses } from '../node/peer-cache.ts'
+import { PeerCache, storePeers } from '../node/peer-cache.ts'
 import { type AgentSettings, bySetting, waiting } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { type Address, addressKey } from '../protocol/encoding/address.ts'
@@ -299,14 +300,14 @@ class Agent implements ControlPort {
     this.#clock.after(0, () => void this.close())
   }
 
-  add(statements: readonly string[]): readonly string[] {
+  async add(statements: readonly string[]): Promise<readonly string[]> {
     const take = (statement: Statement): boolean =>
       this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false
     const answers = statements.map((text) =>
       addStatement(new Uint8Array(Buffer.from(text, 'base64')), this.#trustStore, take),
     )
     // Write before replying: a confirmed revocation must survive a power cut on all nodes.
-    const failure = this.#memory.write()
+    const failure = await this.#memory.write()
     if (failure === undefined) return answers
     return answers.map((word) =>
       ACCEPTED_RESULTS.includes(word) ? `${NOT_STORED}: ${failure}` : word,
@@ -390,9 +391,9 @@ class Agent implements ControlPort {
     return isQuiet ? 'serve' : 'converge'
   }
 
-  #remember(): void {
-    this.#store.keepStatements(this.#trustStore.statements())
-    storePeerAddresses(this.#settings.state, 'peers', addressesOfMembers(this.#gossip.memberTable))
+  async #remember(): Promise<void> {
+    await this.#store.keepStatementsInBackground(this.#trustStore.statements())
+    await storePeers(this.#settings.state, addressesOfMembers(this.#gossip.memberTable))
   }
 
   /** Idempotent: a signal may arrive while the agent closes after a leave or a failed start. */
@@ -404,14 +405,15 @@ class Agent implements ControlPort {
     const stopping = this.#reconciler.close()
     if (stopping !== undefined) await stopping
     this.#elections?.close()
-    this.#memory.write()
     this.#driver?.close()
     await Promise.all([
+      this.#memory.close(),
       this.#control?.close(),
       this.#gate.close(),
       this.#udp?.close(),
       this.#figures.close(),
     ])
+    await finishWrites()
     this.#end()
   }
 }

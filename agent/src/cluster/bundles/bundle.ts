@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
-import { entriesBelow, type TreeFile, writeTree } from '../../shared/sys/directory-tree.ts'
+import { entriesBelow, type TreeFile, writeTreeDurably } from '../../shared/sys/directory-tree.ts'
 import { entryAt } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
 import type { SigningKey } from '../identity/issue.ts'
@@ -119,14 +119,14 @@ export function isSignedFor(
  * Unpacks the files atomically into a folder that only root can read. Name the folder by the
  * digest, because one that already has files is left unchanged.
  */
-export function unpackBundle({ files }: Bundle, folder: string): void {
+export async function unpackBundle({ files }: Bundle, folder: string): Promise<void> {
   const there = entryAt(folder)
   if (there !== undefined && there.kind !== 'folder') {
     throw new ClusterError('BUNDLE', `${folder} is a link or a file, not a folder`, {
       hint: 'remove it',
     })
   }
-  if (listFolder(folder).length === 0) writeTree(folder, files)
+  if (listFolder(folder).length === 0) await writeTreeDurably(folder, files)
 }
 
 function split(bytes: Uint8Array): { header: Header; packed: Buffer } {

@@ -2,8 +2,9 @@
 // members, verified and unpacked before any of it runs. Until then the role waits on this node
 // only.
 import { join } from 'node:path'
+import { writeInBackground } from '../../shared/sys/background-write.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
-import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
+import { makePrivateFolder, readIfThere } from '../../shared/sys/durable-write.ts'
 import { listFolder, removeFolder } from '../../shared/sys/files.ts'
 import type { Desired, DesiredRole } from '../config/document.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
@@ -122,7 +123,7 @@ export class RoleBundles {
   async #take(role: DesiredRole): Promise<boolean> {
     const { name, bundle: digest = '' } = role
     try {
-      this.#keepFloors()
+      await this.#keepFloors()
       const found = this.#ready.get(digest)
       const bundle = found ?? readBundle(await this.#bytes(digest))
       const problem = this.#problemOf(role, bundle)
@@ -130,7 +131,7 @@ export class RoleBundles {
       this.#failures.delete(name)
       if ('folder' in bundle) return true
       const folder = join(this.#port.folder, digest)
-      unpackBundle(bundle, folder)
+      await unpackBundle(bundle, folder)
       this.#ready.set(digest, { role: bundle.role, header: bundle.header, folder })
       this.#port.log(`role: is ready name=${name} version=${bundle.role.version}`)
       return true
@@ -176,10 +177,10 @@ export class RoleBundles {
   /**
    * Persists the minimum versions before any bundle is accepted, so that they survive a restart.
    */
-  #keepFloors(): void {
+  async #keepFloors(): Promise<void> {
     const text = [...this.#floors].map((pair) => `${pair.join(' ')}\n`).join('')
     if (text === this.#kept) return
-    writeDurable(join(this.#port.folder, FLOORS), Buffer.from(text), 0o600)
+    await writeInBackground(join(this.#port.folder, FLOORS), Buffer.from(text), 0o600)
     this.#kept = text
   }
 

@@ -83,6 +83,7 @@ export class DesiredState {
   #failure: string | undefined
   /** The digest of the statement whose document was last requested. */
   #sought: string | undefined
+  #taking: Promise<unknown> = Promise.resolve()
   #retryMs = RETRY_MS
   #cancel: () => void = () => undefined
   #isClosed = false
@@ -178,10 +179,19 @@ export class DesiredState {
   /** Retries until the document has arrived or is superseded. */
   async #seek(signed: ConfigStatement): Promise<void> {
     const bytes = await this.#document(signed)
-    if (this.#isClosed || this.#sought !== signed.digest) return
-    if (bytes !== undefined && this.#take(signed, bytes)) return
+    if (bytes !== undefined) {
+      // One at a time, so that the history keeps a version that is superseded while it is written.
+      const taking = this.#taking.then(() => this.#take(signed, bytes))
+      this.#taking = taking
+      if (await taking) return
+    }
+    if (!this.#isSought(signed)) return
     this.#cancel = this.#port.clock.after(this.#retryMs, () => void this.#seek(signed))
     this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS)
+  }
+
+  #isSought({ digest }: ConfigStatement): boolean {
+    return !this.#isClosed && this.#sought === digest
   }
 
   /** Undefined if none of the members that were asked has the document. */
@@ -215,8 +225,8 @@ export class DesiredState {
   }
 
   /** Validates and activates a document. Returns false if that must be retried. */
-  #take(signed: ConfigStatement, bytes: Uint8Array): boolean {
-    if (this.#isActive(signed)) return true
+  async #take(signed: ConfigStatement, bytes: Uint8Array): Promise<boolean> {
+    if (!this.#isSought(signed) || this.#isActive(signed)) return true
     const { version, document: digest, date, signer } = signed.body
     const text = Buffer.from(bytes).toString('utf8')
     if (createHash('sha256').update(text).digest('hex') !== digest) {
@@ -235,11 +245,12 @@ export class DesiredState {
     if (current === undefined) return true
     const { folder, cluster, log } = this.#port
     try {
-      this.#documents = storeDocuments(folder, cluster, [...this.#documents, kept])
+      this.#documents = await storeDocuments(folder, cluster, [...this.#documents, kept])
     } catch (error) {
       this.#fail(version, error)
       return false
     }
+    if (this.#isClosed) return true
     this.#current = current
     this.#failure = undefined
     log(`config: activated version=${version} operator=${kept.operator}`)

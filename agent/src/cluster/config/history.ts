@@ -1,7 +1,8 @@
 // Stores the configurations that were active on this node, so that the current one survives a
 // restart and operators can see earlier ones.
 import { join } from 'node:path'
-import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
+import { writeInBackground } from '../../shared/sys/background-write.ts'
+import { makePrivateFolder, readIfThere } from '../../shared/sys/durable-write.ts'
 
 export interface StoredDocument {
   readonly version: number
@@ -28,15 +29,15 @@ const MAX_DOCUMENTS = 20
 const fileIn = (folder: string): string => join(folder, 'desired')
 
 /** Stores only the most recent documents, and returns those. */
-export function storeDocuments(
+export async function storeDocuments(
   folder: string,
   cluster: string,
   documents: readonly StoredDocument[],
-): readonly StoredDocument[] {
+): Promise<readonly StoredDocument[]> {
   const last = documents.slice(-MAX_DOCUMENTS)
   const written: Written = { cluster, documents: last }
   makePrivateFolder(folder)
-  writeDurable(fileIn(folder), Buffer.from(`${JSON.stringify(written)}\n`), 0o600)
+  await writeInBackground(fileIn(folder), Buffer.from(`${JSON.stringify(written)}\n`), 0o600)
   return last
 }
 

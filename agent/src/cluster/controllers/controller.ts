@@ -1,6 +1,6 @@
 // One role's controller on this node: keeps it running, and turns its status into readiness.
 import { brief } from '../node/published.ts'
-import { Stored } from '../placement/stored.ts'
+import { Cached } from '../placement/stored.ts'
 import type { Readiness } from '../rollout/readiness.ts'
 import { Channel, type ChannelPort } from './channel.ts'
 import type { ControllerUnit, Units } from './unit.ts'
@@ -19,7 +19,7 @@ const RETRY_MS = 10_000
 export class Controller {
   readonly #port: ControllerPort
   readonly #channel: Channel
-  readonly #started: Stored<{ readonly version: 1; readonly launch?: Launch }>
+  readonly #started: Cached<{ readonly version: 1; readonly launch?: Launch }>
   #launch: Launch | undefined
   #jobs: Promise<void> = Promise.resolve()
   #startError: string | undefined
@@ -31,7 +31,7 @@ export class Controller {
   constructor(port: ControllerPort) {
     this.#port = port
     this.#channel = new Channel(port)
-    this.#started = new Stored(port.file, { version: 1 })
+    this.#started = new Cached(port.file, { version: 1 })
     this.#revision = Math.floor(port.clock.wall())
   }
 

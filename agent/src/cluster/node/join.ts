@@ -4,7 +4,7 @@ import { entryAt, ownUid, readOnlyHint } from '../../shared/sys/durable-write.ts
 import { fileKind, removeFile } from '../../shared/sys/files.ts'
 import type { Membership, Store } from '../identity/files/node-store.ts'
 import { joinWithSeed, readSeed, type Seed } from '../identity/files/seed-file.ts'
-import { storedPeerAddresses, storePeerAddresses } from './peer-cache.ts'
+import { storedPeerAddresses, storeHints } from './peer-cache.ts'
 import type { AgentSettings } from './settings.ts'
 import { keepOwnState } from './state-owner.ts'
 
@@ -24,7 +24,7 @@ export function joinByFile(
   if (membership === undefined) throw noCluster(file)
   keepOwnState(state, store, membership, log)
   if (seed !== undefined) {
-    storePeerAddresses(state, 'hints', [...seed.hints, ...storedPeerAddresses(state, 'hints')])
+    storeHints(state, [...seed.hints, ...storedPeerAddresses(state, 'hints')])
     try {
       remove(file)
     } catch (error) {

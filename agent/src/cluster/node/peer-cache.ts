@@ -4,6 +4,7 @@
 
 import { join } from 'node:path'
 import { ClusterError } from '../../shared/errors.ts'
+import { writeInBackground } from '../../shared/sys/background-write.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 import {
   entryAt,
@@ -20,16 +21,19 @@ const MIN_INTERVAL_MS = 5000
 /** Enough addresses to find the cluster again, even if some have changed. */
 const MAX_REMEMBERED = 64
 
+/** Writes all the state, and throws on failure. */
+type Keep = () => Promise<void> | void
+
 export class PeerCache {
   readonly #clock: Pick<Clock, 'now' | 'after'>
-  readonly #keep: () => void
+  readonly #keep: Keep
   readonly #log: (line: string) => void
   #cancel: (() => void) | undefined
   #writtenMs = Number.NEGATIVE_INFINITY
   #failure: string | undefined
+  #isClosed = false
 
-  /** `keep` writes all the state, and throws on failure. */
-  constructor(clock: Pick<Clock, 'now' | 'after'>, keep: () => void, log: (line: string) => void) {
+  constructor(clock: Pick<Clock, 'now' | 'after'>, keep: Keep, log: (line: string) => void) {
     this.#clock = clock
     this.#keep = keep
     this.#log = log
@@ -37,34 +41,39 @@ export class PeerCache {
 
   /** Schedules a write. */
   changed(): void {
+    if (this.#isClosed) return
     const delayMs = Math.max(DELAY_MS, this.#writtenMs + MIN_INTERVAL_MS - this.#clock.now())
-    this.#cancel ??= this.#clock.after(delayMs, () => {
-      this.#cancel = undefined
-      this.write()
-    })
+    this.#cancel ??= this.#clock.after(delayMs, () => void this.write())
   }
 
-  /** Retries the last write if it failed, and returns the error message if it still fails. */
+  /** The error message of the last write, if it failed. */
   failure(): string | undefined {
-    return this.#failure === undefined ? undefined : this.write()
+    return this.#failure
   }
 
   /**
-   * Writes now, and returns the error message on failure. A full disk must not stop a working
-   * agent, so this does not throw. The next change retries.
+   * Writes now, and resolves to the error message on failure. A full disk must not stop a working
+   * agent, so this does not throw, and retries later.
    */
-  write(): string | undefined {
+  async write(): Promise<string | undefined> {
     this.#cancel?.()
     this.#cancel = undefined
     this.#writtenMs = this.#clock.now()
     try {
-      this.#keep()
+      await this.#keep()
       this.#failure = undefined
     } catch (error) {
+      if (this.#failure === undefined) this.#log(`state: write failed error=${String(error)}`)
       this.#failure = error instanceof Error ? error.message : String(error)
-      this.#log(`state: write failed error=${String(error)}`)
+      this.changed()
     }
     return this.#failure
+  }
+
+  /** Writes for the last time. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.write()
   }
 }
 
@@ -72,14 +81,26 @@ export class PeerCache {
 type Places = 'hints' | 'peers'
 
 /** An empty list leaves the file unchanged. Throws FILE_UNREADABLE. */
-export function storePeerAddresses(folder: string, kind: Places, places: readonly Address[]): void {
+export function storeHints(folder: string, places: readonly Address[]): void {
   if (places.length === 0) return
-  const path = join(folder, kind)
-  const bytes = encodePeerAddresses(places)
+  const path = join(folder, 'hints')
   tryTo('write', path, () => {
     makePrivateFolder(folder)
-    if (!bytes.equals(readIfThere(path) ?? new Uint8Array())) writeDurable(path, bytes, 0o600)
+    writeDurable(path, encodePeerAddresses(places), 0o600)
   })
+}
+
+/** Like `storeHints`, for the members' addresses and in the background. */
+export async function storePeers(folder: string, places: readonly Address[]): Promise<void> {
+  if (places.length === 0) return
+  const path = join(folder, 'peers')
+  const bytes = encodePeerAddresses(places)
+  try {
+    makePrivateFolder(folder)
+    await writeInBackground(path, bytes, 0o600)
+  } catch (cause) {
+    throw failureTo('write', path, cause)
+  }
 }
 
 /** Throws FILE_UNREADABLE. */
@@ -111,10 +132,14 @@ export function tryTo<T>(what: keyof typeof HINTS, path: string, act: () => T): 
   try {
     return act()
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
-    throw new ClusterError('FILE_UNREADABLE', `cannot ${what} ${path} (setting state): ${reason}`, {
-      hint: readOnlyHint(path, cause) ?? HINTS[what],
-      cause,
-    })
+    throw failureTo(what, path, cause)
   }
+}
+
+function failureTo(what: keyof typeof HINTS, path: string, cause: unknown): ClusterError {
+  const reason = cause instanceof Error ? cause.message : String(cause)
+  return new ClusterError('FILE_UNREADABLE', `cannot ${what} ${path} (setting state): ${reason}`, {
+    hint: readOnlyHint(path, cause) ?? HINTS[what],
+    cause,
+  })
 }

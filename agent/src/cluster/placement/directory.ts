@@ -9,7 +9,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import { choose, groupsOf, type Selectable } from './groups.ts'
 import { claimOf } from './names.ts'
 import { type PlacedMember, selectable } from './placement.ts'
-import { Stored } from './stored.ts'
+import { Cached } from './stored.ts'
 
 export interface KnownNode extends Selectable {
   readonly id: NodeId
@@ -54,16 +54,16 @@ function cpuOf({ details }: PlacedMember): Pick<KnownNode, 'cpu'> {
 
 export class Directory {
   readonly #port: DirectoryPort
-  readonly #name: Stored<{ readonly hostname: string; readonly name: string } | undefined>
-  readonly #known: Stored<readonly KnownNode[]>
-  readonly #choices: Stored<Choices | undefined>
+  readonly #name: Cached<{ readonly hostname: string; readonly name: string } | undefined>
+  readonly #known: Cached<readonly KnownNode[]>
+  readonly #choices: Cached<Choices | undefined>
   readonly #downSinceMs = new Map<string, number>()
 
   constructor(port: DirectoryPort) {
     this.#port = port
-    this.#name = new Stored(join(port.folder, 'name.json'), undefined)
-    this.#known = new Stored(join(port.folder, 'nodes.json'), [])
-    this.#choices = new Stored(join(port.folder, 'groups.json'), undefined)
+    this.#name = new Cached(join(port.folder, 'name.json'), undefined)
+    this.#known = new Cached(join(port.folder, 'nodes.json'), [])
+    this.#choices = new Cached(join(port.folder, 'groups.json'), undefined)
   }
 
   get choices(): Choices | undefined {

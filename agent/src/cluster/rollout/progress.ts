@@ -3,7 +3,7 @@
 import type { Clock } from '../../shared/sys/clock.ts'
 import type { Progress } from '../client/requests.ts'
 import { brief, type RoleReport } from '../node/published.ts'
-import { Stored } from '../placement/stored.ts'
+import { Cached } from '../placement/stored.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
 import { Probe, type RunProbe } from './readiness.ts'
 import type { Stamp } from './recheck.ts'
@@ -26,14 +26,14 @@ export interface ProgressPort {
 
 export class NodeProgress {
   readonly #port: ProgressPort
-  readonly #entries: Stored<readonly (readonly [string, Entry])[]>
+  readonly #entries: Cached<readonly (readonly [string, Entry])[]>
   readonly #probes = new Map<string, { readonly version: string; readonly probe: Probe }>()
   /** Roles that have not run since the agent has started. */
   readonly #inherited: Set<string>
 
   constructor(port: ProgressPort) {
     this.#port = port
-    this.#entries = new Stored(port.file, [])
+    this.#entries = new Cached(port.file, [])
     this.#inherited = new Set(this.roles())
   }
 

@@ -6,7 +6,7 @@ import { MAX_VALUES_BYTES, readProtection } from '../node/parse-details.ts'
 import { brief, type Protection, type RoleReport } from '../node/published.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { type PlacedMember, reportOf } from '../placement/placement.ts'
-import { Stored } from '../placement/stored.ts'
+import { Cached } from '../placement/stored.ts'
 import type { RoleSpec } from '../reconciler/assignment.ts'
 import { Recheck, type Stamp } from './recheck.ts'
 
@@ -63,13 +63,13 @@ export function parseValues(text: string | undefined): Values | undefined {
 
 export class PublishedValues {
   readonly #port: ValuesPort
-  readonly #known: Stored<Remembered>
+  readonly #known: Cached<Remembered>
   readonly #readers = new Map<string, Reader>()
   readonly #extras = new Map<string, Extras>()
 
   constructor(port: ValuesPort) {
     this.#port = port
-    this.#known = new Stored(port.file, {})
+    this.#known = new Cached(port.file, {})
   }
 
   /** Runs the programs of these roles from now on, and no others. */

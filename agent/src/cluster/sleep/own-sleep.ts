@@ -4,19 +4,19 @@ import type { Clock } from '../../shared/sys/clock.ts'
 import { writeDurable } from '../../shared/sys/durable-write.ts'
 import { fileKind, removeFile } from '../../shared/sys/files.ts'
 import type { Card, SleepReport } from '../node/published.ts'
-import { Stored } from '../placement/stored.ts'
+import { Cached } from '../placement/stored.ts'
 
 export class OwnSleep {
   readonly #clock: Clock
   readonly #flag: string
-  readonly #stored: Stored<SleepReport & { readonly version: 1 }>
+  readonly #stored: Cached<SleepReport & { readonly version: 1 }>
   /** When the node woke; undefined once it has caught up. */
   wokeMs: number | undefined
 
   constructor(clock: Clock, folder: string) {
     this.#clock = clock
     this.#flag = join(folder, 'asleep')
-    this.#stored = new Stored(join(folder, 'sleep.json'), { version: 1 })
+    this.#stored = new Cached(join(folder, 'sleep.json'), { version: 1 })
     if (fileKind(this.#flag) !== undefined) this.wake()
   }
 

@@ -2,7 +2,7 @@
 // agent records them itself.
 import type { Clock } from '../../shared/sys/clock.ts'
 import { isPresent, type MemberView } from '../node/member-view.ts'
-import { Stored } from '../placement/stored.ts'
+import { Cached } from '../placement/stored.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 
 export const DID_NOT_WAKE = 'did not wake'
@@ -36,11 +36,11 @@ function recordOf(member: MemberView): MemberView {
 
 export class Sleepers {
   readonly #port: SleepersPort
-  readonly #stored: Stored<{ readonly version: 1; readonly all: readonly Sleeper[] }>
+  readonly #stored: Cached<{ readonly version: 1; readonly all: readonly Sleeper[] }>
 
   constructor(port: SleepersPort) {
     this.#port = port
-    this.#stored = new Stored(port.file, { version: 1, all: [] })
+    this.#stored = new Cached(port.file, { version: 1, all: [] })
   }
 
   get #all(): readonly Sleeper[] {

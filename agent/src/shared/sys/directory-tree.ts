@@ -1,6 +1,7 @@
 // Reads directory trees, and writes them atomically.
 import { lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { flush, inBackground, renameDurably } from './background-write.ts'
 import { disk } from './durable-write.ts'
 
 export interface TreeEntry {
@@ -37,28 +38,33 @@ export interface TreeFile {
   readonly content: Uint8Array
 }
 
-/**
- * Makes a folder that only its owner may enter, with these files, beside its place first: when it
- * has its name it is complete, after a power cut too. Nothing but an empty folder may stand there.
- */
-export function writeTree(folder: string, files: readonly TreeFile[], on = disk): void {
-  const draft = join(dirname(folder), `.${basename(folder)}.new`)
-  rmSync(draft, { recursive: true, force: true })
-  mkdirSync(draft, { mode: 0o700 })
-  const folders = new Set([draft])
+/** Makes a new folder that only its owner may enter. Returns the paths of all that it has made. */
+export function writeTree(folder: string, files: readonly TreeFile[]): string[] {
+  mkdirSync(folder, { mode: 0o700 })
+  const made = new Set([folder])
   for (const { path, isExecutable, content } of files) {
-    const whole = join(draft, path)
-    for (let above = dirname(whole); above !== draft; above = dirname(above)) folders.add(above)
+    const whole = join(folder, path)
+    for (let each = whole; !made.has(each); each = dirname(each)) made.add(each)
     mkdirSync(dirname(whole), { recursive: true, mode: 0o755 })
-    const file = on.open(whole, isExecutable ? 0o755 : 0o644)
+    const file = disk.open(whole, isExecutable ? 0o755 : 0o644)
     try {
-      on.write(file, content)
-      on.sync(file)
+      disk.write(file, content)
     } finally {
-      on.close(file)
+      disk.close(file)
     }
   }
-  for (const each of folders) on.syncFolder(each)
-  on.rename(draft, folder)
-  on.syncFolder(dirname(folder))
+  return [...made]
+}
+
+/**
+ * Writes the tree beside its place first: when it has its name it is complete, after a power cut
+ * too. Nothing but an empty folder may stand there.
+ */
+export function writeTreeDurably(folder: string, files: readonly TreeFile[]): Promise<void> {
+  return inBackground(folder, async () => {
+    const draft = join(dirname(folder), `.${basename(folder)}.new`)
+    rmSync(draft, { recursive: true, force: true })
+    for (const path of writeTree(draft, files)) await flush(path)
+    await renameDurably(draft, folder)
+  })
 }

@@ -13,9 +13,9 @@ import {
   statSync,
   utimesSync,
 } from 'node:fs'
-import { type FileHandle, open, rename } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
-import { disk } from './durable-write.ts'
+import { type FileHandle, open } from 'node:fs/promises'
+import { join } from 'node:path'
+import { renameDurably } from './background-write.ts'
 
 export interface FoundFile {
   readonly path: string
@@ -60,8 +60,7 @@ export function openToChange(path: string): Promise<FileHandle> {
 /** Gives a file that is whole its name, for good. */
 export async function settle(file: FileHandle, from: string, to: string): Promise<void> {
   await file.sync()
-  await rename(from, to)
-  disk.syncFolder(dirname(to))
+  await renameDurably(from, to)
 }
 
 export function renameFile(from: string, to: string): void {

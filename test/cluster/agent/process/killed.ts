@@ -87,6 +87,31 @@ for (const [verb, name] of Object.entries(CALLS)) {
   }
   Object.assign(fs, { [name]: stepped })
 }
+
+/** The calls of background writes, each with the stepped call that does its work here. */
+const LATER = {
+  rm: 'rmSync',
+  open: 'openSync',
+  fchmod: 'fchmodSync',
+  writeFile: 'writeSync',
+  fsync: 'fsyncSync',
+  close: 'closeSync',
+  rename: 'renameSync',
+} as const
+
+for (const [name, stepped] of Object.entries(LATER)) {
+  const act = fs[name as keyof typeof LATER] as Call
+  const later: Call = (...words) => {
+    if (below(words[0]) === undefined) return act(...words)
+    const callback = words.pop() as Call
+    try {
+      return setImmediate(callback, null, (fs[stepped] as Call)(...words))
+    } catch (error) {
+      return setImmediate(callback, error)
+    }
+  }
+  Object.assign(fs, { [name]: later })
+}
 syncBuiltinESMExports()
 
 await import('../../../../agent/src/bin/agent.ts')

@@ -126,19 +126,16 @@ test('a read error is not blamed on disk space', () => {
   )
 })
 
-test('unchanged credentials are written again only if their file is missing', () => {
-  const written: string[] = []
-  const open: Disk['open'] = (path, mode) => {
-    written.push(path)
-    return disk.open(path, mode)
-  }
-  const store = new Store(folder, { ...disk, open })
+test('unchanged credentials are written again only if their file is missing', async () => {
+  const store = new Store(folder)
+  const file = join(folder, 'papers')
   store.seed()
-  for (const credentials of [CREDENTIALS.slice(0, 1), CREDENTIALS, CREDENTIALS])
-    store.keepStatements(credentials)
-  assert.equal(written.length, 1 + 2)
-  rmSync(join(folder, 'papers'))
   store.keepStatements(CREDENTIALS)
+  const { ino } = statSync(file)
+  await store.keepStatementsInBackground(CREDENTIALS)
+  assert.equal(statSync(file).ino, ino)
+  rmSync(file)
+  await store.keepStatementsInBackground(CREDENTIALS)
   assert.deepEqual(store.statements(), CREDENTIALS)
 })
 

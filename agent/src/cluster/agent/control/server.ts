@@ -86,7 +86,7 @@ export interface ControlPort {
   preview(document: string): Preview
   leave(): Promise<void>
   /** Takes statements in base64, and returns a result for each. */
-  add(statements: readonly string[]): readonly string[]
+  add(statements: readonly string[]): Promise<readonly string[]>
   /** Returns a function that unsubscribes, or undefined if there are too many listeners. */
   onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined
 }
@@ -174,7 +174,7 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
       answer.write({ told: true })
       break
     case 'add':
-      answer.write({ taken: port.add(request.statements) })
+      answer.write({ taken: await port.add(request.statements) })
       break
   }
   return answer.end()

@@ -2,6 +2,7 @@
 // generated once, and never regenerated while any part of an identity exists.
 import { join } from 'node:path'
 import { ClusterError } from '../../../shared/errors.ts'
+import { writeInBackground } from '../../../shared/sys/background-write.ts'
 import {
   type Disk,
   disk,
@@ -81,11 +82,23 @@ export function decodeCertificates(
   return statements
 }
 
+const withSum = (bytes: Uint8Array): Buffer =>
+  Buffer.concat([bytes, suite.digest(bytes).subarray(0, SUM_BYTES)])
+
+function failure(what: keyof typeof HINTS, path: string, error: unknown): ClusterError {
+  const reason = error instanceof Error ? error.message : String(error)
+  const isDenied = ['EACCES', 'EPERM'].includes((error as { code?: string }).code ?? '')
+  return new ClusterError('IDENTITY', `cannot ${what} ${path}: ${reason}`, {
+    hint: isDenied
+      ? 'run it as the owner of the folder, which is root: sudo'
+      : (readOnlyHint(path, error) ?? HINTS[what]),
+    cause: error,
+  })
+}
+
 export class Store {
   readonly folder: string
   readonly #disk: Disk
-  /** The credentials last written. Most calls pass the same ones, and then skip the write. */
-  #credentials: Buffer | undefined
 
   constructor(folder = IDENTITY_FOLDER, on: Disk = disk) {
     this.folder = folder
@@ -172,19 +185,22 @@ export class Store {
   }
 
   keepStatements(statements: Iterable<AdmissionStatement>): void {
-    const credentials = encodeCertificates(statements)
-    if (this.#credentials?.equals(credentials) === true && this.#entry('papers') !== undefined)
-      return
-    this.#write('papers', credentials)
-    this.#credentials = credentials
+    this.#write('papers', encodeCertificates(statements))
+  }
+
+  /** Like `keepStatements`, for a running agent. Resolves once they are on disk. */
+  async keepStatementsInBackground(statements: Iterable<AdmissionStatement>): Promise<void> {
+    const path = join(this.folder, 'papers')
+    try {
+      await writeInBackground(path, withSum(encodeCertificates(statements)), FILE_MODE)
+    } catch (error) {
+      throw failure('write', path, error)
+    }
   }
 
   #write(name: string, bytes: Uint8Array): void {
-    const sum = suite.digest(bytes).subarray(0, SUM_BYTES)
     const path = join(this.folder, name)
-    this.#try('write', path, () =>
-      writeDurable(path, Buffer.concat([bytes, sum]), FILE_MODE, this.#disk),
-    )
+    this.#try('write', path, () => writeDurable(path, withSum(bytes), FILE_MODE, this.#disk))
   }
 
   #entry(name: string): Entry | undefined {
@@ -196,14 +212,7 @@ export class Store {
     try {
       return act()
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error)
-      const isDenied = ['EACCES', 'EPERM'].includes((error as { code?: string }).code ?? '')
-      throw new ClusterError('IDENTITY', `cannot ${what} ${path}: ${reason}`, {
-        hint: isDenied
-          ? 'run it as the owner of the folder, which is root: sudo'
-          : (readOnlyHint(path, error) ?? HINTS[what]),
-        cause: error,
-      })
+      throw failure(what, path, error)
     }
   }
 
