@@ -36,6 +36,7 @@ shared_mount_files:
   slurmd.conf: /etc/systemd/system/slurmd.service.d/{{ shared_unit }}.conf
   slurm-mount: /etc/slurm/mounts.d/{{ shared_name }}
   profile.sh: /etc/profile.d/{{ shared_unit }}.sh
+  gitconfig: /etc/{{ shared_unit }}.gitconfig
 shared_gluster_files:
   guard.service: /etc/systemd/system/{{ shared_unit }}-guard.service
   guard.nft: "{{ shared_state }}/guard.nft"

@@ -55,6 +55,33 @@ test('its files survive the death of a server, which catches up on return', asyn
   await untilSafe()
 })
 
+const PERMISSION = '/run/cluster-os-scratch/lease-until'
+const HAS_LIBRARY = 'grep -z ^LD_PRELOAD= /proc/$(systemctl show -P MainPID cluster-os-scratch)/environ'
+
+async function assertShared(word: string): Promise<void> {
+  await untilThere(three, `mountpoint /scratch && echo ${word} > /scratch/public/word`)
+  await untilThere(one, `grep ${word} /scratch/public/word`)
+}
+
+test('a node that cannot compile the library mounts without it, and no node caches folders', async () => {
+  await untilThere(one, `cat ${PERMISSION}`)
+  await three.read(`mv /usr/bin/gcc /root; rm /var/lib/cluster-os-scratch/native-*.so`)
+  await untilThere(one, "cluster-os status | grep 'its library could not be compiled'")
+  await untilThere(one, `test ! -e ${PERMISSION}`)
+  await assertShared('without')
+  await three.read('mv /root/gcc /usr/bin; rm /run/cluster-os-scratch/build-error')
+  await untilThere(one, `cat ${PERMISSION}`)
+})
+
+test('a setting switches the folder leases off', async () => {
+  await operator.operated('config set roles.scratch.vars.shared_folder_leases false')
+  for (const node of [one, two, three]) {
+    await untilThere(node, `test ! -e ${PERMISSION} && mountpoint /scratch && ! ${HAS_LIBRARY}`)
+  }
+  await assertShared('off')
+  assert.doesNotMatch(await one.read('cluster-os status'), /small files are slow/)
+})
+
 test('a second GlusterFS folder is refused, and switching it off harms nothing', async () => {
   const state = `systemctl show -P MainPID glusterd cluster-os-scratch
     cat /etc/systemd/system/glusterd.service.d/cluster-os.conf /scratch/public/file`

@@ -75,9 +75,9 @@ def running_pid() -> str:
 
 def is_outdated(view: View) -> bool:
     """The mount has been running since before its unit got the present flags."""
-    if not view.mount_flags or not is_mounted():
+    if not view.mount_flags or not (pid := running_pid()):
         return False
-    words = read_text(Path("/proc", mount_pid(mount_stamp()), "cmdline")).split("\0")
+    words = read_text(Path("/proc", pid, "cmdline")).split("\0")
     return str(MOUNT) in words and not set(view.mount_flags) <= set(words)
 
 

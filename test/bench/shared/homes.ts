@@ -9,10 +9,14 @@ const UNLEASED = '/mnt/unleased/home/demo/bench'
 const LOCAL = '/var/tmp/bench'
 const PACKAGES = 'requests jinja2 pyyaml'
 
-/** The running mount's command line, without its environment and so without the library. */
-const MOUNT_UNLEASED = `mkdir -p /mnt/unleased
+const MEMORY_FILES = 10_000
+
+/** Mounts the volume again by the running mount's command line, with these variables alone. */
+const mountAt = (folder: string, variables = ''): string => `mkdir -p ${folder}
 tr '\\0' '\\n' </proc/$(systemctl show -P MainPID cluster-os-shared)/cmdline |
-  grep -ve --no-daemon -e --log-file | sed 's,^/shared$,/mnt/unleased,' | xargs -d '\\n' env`
+  grep -ve --no-daemon -e --log-file | sed 's,^/shared$,${folder},' | xargs -d '\\n' env ${variables}`
+/** With a folder of its own, as the library reports its process to the controller there. */
+const WITH_LIBRARY = `$(grep ^LD_PRELOAD= /var/lib/cluster-os-shared/mount.env) CLUSTER_OS_LEASES=${LOCAL}`
 const SOURCES = `set -e; mkdir -p ${LOCAL}/source; cd ${LOCAL}/source
 for n in $(seq 300); do mkdir -p d$((n % 20)); seq $n 900 >d$((n % 20))/f$n; done
 git init -q; git add .; git -c user.name=demo -c user.email=demo@localhost commit -qm files; git gc -q`
@@ -118,6 +122,30 @@ async function appendFrom(nodes: readonly TestNode[], how: string): Promise<numb
   return seconds(() => Promise.all(nodes.map((node) => node.read(asUser('demo', script)))))
 }
 
+/** The resident MiB of a new mount, after it has looked up each of the files. */
+async function mountMemory(node: TestNode, variables: string): Promise<number> {
+  const kib = await node.read(`${mountAt('/mnt/new', variables)}
+find /mnt/new/home/demo/bench/many -print0 | xargs -0P4 -n500 stat >/dev/null &&
+  ps -o rss= -p $(pgrep -f '^/usr/sbin/glusterfs .* /mnt/new$'); umount /mnt/new`)
+  return Number(kib) / 1024
+}
+
+function memoryRow(node: TestNode): Row {
+  const fill = `mkdir -p ${HOME}/many/{1..10}; cd ${HOME}/many
+printf '%s\\n' {1..10}/{1..${MEMORY_FILES / 10}} | xargs -P10 -n${MEMORY_FILES / 10} touch`
+  return {
+    id: 'memory',
+    title: `the mount's memory after ${MEMORY_FILES.toLocaleString('en')} files`,
+    peer: 'without leases',
+    unit: 'MiB',
+    target: 1.2,
+    prepare: async () => {
+      await node.read(`${asUser('demo', fill)} && echo ${2 ** 31} >${LOCAL}/lease-until`)
+    },
+    measure: async () => [await mountMemory(node, WITH_LIBRARY), await mountMemory(node, '')],
+  }
+}
+
 export function homeRows(node: TestNode, other: TestNode): Row[] {
   return [
     ...AGAINST_LOCAL.map(([work, target]) => rowOf(node, work, 'the local disk', LOCAL, target)),
@@ -133,12 +161,13 @@ export function homeRows(node: TestNode, other: TestNode): Row[] {
         await appendFrom([node, other], 'reopen'),
       ],
     },
+    memoryRow(node),
   ]
 }
 
 /** Runs `work` with the sources and the second mount in place. */
 export async function withHomes(node: TestNode, work: () => Promise<void>): Promise<void> {
-  await node.read(`${asUser('demo', SOURCES)} && ${MOUNT_UNLEASED}`)
+  await node.read(`${asUser('demo', SOURCES)} && ${mountAt('/mnt/unleased')}`)
   try {
     await work()
   } finally {

@@ -63,6 +63,18 @@ export function podHomeTests(test: Suite, lab: ServicesLab): void {
 }
 
 export function homeTests(test: Suite, lab: ServicesLab): void {
+  test("homes: git has other defaults there than on a local disk, and a user's own win", async () => {
+    const workersIn = (top: string, flags = '') =>
+      lab.as(
+        'demo',
+        `cd $(mktemp -dp ${top}); git init -q --template=; ${flags} git config checkout.workers; rm -r $PWD`,
+      )
+    assert.equal(await workersIn('~'), '8')
+    assert.equal(await workersIn('/tmp'), '')
+    const own = 'git config -f own checkout.workers 2; GIT_CONFIG_GLOBAL=$PWD/own'
+    assert.equal(await workersIn('~', own), '2')
+  })
+
   test('homes: a file that is replaced while it is open stays readable, and opens as the new one', async () => {
     const [writer, reader] = lab.nodes
     const folder = await lab.as('demo', 'mktemp -d ~/replaced.XXXXXX')
