@@ -25,6 +25,9 @@ with open("mapped", "r+b") as file, mmap.mmap(file.fileno(), 0) as mapped:
 
 const python = (program: string): string => `python3 -c ${quoteWord(program)}`
 
+const workersIn = (top: string, before = ''): string =>
+  `cd $(mktemp -dp ${top}); git init -q --template=; ${before} git config checkout.workers || :; rm -r $PWD`
+
 const inPod =
   (node: TestNode): Runner =>
   async (argv) => {
@@ -64,15 +67,10 @@ export function podHomeTests(test: Suite, lab: ServicesLab): void {
 
 export function homeTests(test: Suite, lab: ServicesLab): void {
   test("homes: git has other defaults there than on a local disk, and a user's own win", async () => {
-    const workersIn = (top: string, flags = '') =>
-      lab.as(
-        'demo',
-        `cd $(mktemp -dp ${top}); git init -q --template=; ${flags} git config checkout.workers; rm -r $PWD`,
-      )
-    assert.equal(await workersIn('~'), '8')
-    assert.equal(await workersIn('/tmp'), '')
+    assert.equal(await lab.as('demo', workersIn('~')), '8')
+    assert.equal(await lab.as('demo', workersIn('/tmp')), '')
     const own = 'git config -f own checkout.workers 2; GIT_CONFIG_GLOBAL=$PWD/own'
-    assert.equal(await workersIn('~', own), '2')
+    assert.equal(await lab.as('demo', workersIn('~', own)), '2')
   })
 
   test('homes: a file that is replaced while it is open stays readable, and opens as the new one', async () => {
