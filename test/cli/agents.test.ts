@@ -115,7 +115,10 @@ test('where the only voter is gone an operator names another, which is elected',
   await gone.agent.stop()
   nodes = [left, left]
   await untilRoles(({ areEnough }) => !areEnough)
-  assert.match(await asked('status'), /nobody can be elected: .* cluster-os voters reset --to NODE/)
+  assert.match(
+    await asked('status'),
+    /switch on .*\n.*nobody can be elected; .* voters reset --to NODE/,
+  )
   const said = await asked(`voters reset --to ${left.id} ${WITH}`)
   const [, file = ''] = /^written: (.*)$/m.exec(said) ?? []
   assert.match(await asked(`statement add ${file}`), /: accepted$/m)

@@ -1,4 +1,4 @@
-// A login to the hub as the user demo, without a browser.
+// A login to the hub without a browser.
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import type { TestNode } from './nodes.ts'
 
@@ -13,13 +13,20 @@ if token := sys.stdin.read().strip():
     print(json.loads(ask("/hub/api/user", None, {"Authorization": "token " + token}))["name"])
 else:
     ask("/hub/login")
-    form = {"username": "demo", "password": "correct horse", "_xsrf": xsrf()}
+    form = {"username": sys.argv[2], "password": sys.argv[3], "_xsrf": xsrf()}
     ask("/hub/login?next=/hub/home", urllib.parse.urlencode(form).encode())
     page = ask("/hub/token", None, {"Sec-Fetch-Mode": "navigate"}).decode()
     headers = {"X-XSRFToken": re.search('xsrf_token: "(.*)"', page)[1]}
     headers["Content-Type"] = "application/json"
-    print(json.loads(ask("/hub/api/users/demo/tokens", b"{}", headers))["token"])`
+    print(json.loads(ask(f"/hub/api/users/{sys.argv[2]}/tokens", b"{}", headers))["token"])`
 
 /** Logs in with the password, and gives an API token. With a token, gives whose it is. */
-export const askHub = (node: TestNode, token = ''): Promise<string> =>
-  node.read(`echo ${token} | python3 -c ${quoteWord(HUB)} https://${node.ipv4}:30443`)
+export const askHub = (
+  node: TestNode,
+  token = '',
+  user = 'demo',
+  password = 'correct horse',
+): Promise<string> =>
+  node.read(
+    `echo ${token} | python3 -c ${quoteWord(HUB)} https://$(hostname -I | cut -d' ' -f1):30443 ${user} ${quoteWord(password)}`,
+  )

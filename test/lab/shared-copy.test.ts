@@ -56,7 +56,8 @@ test('its files survive the death of a server, which catches up on return', asyn
 })
 
 const PERMISSION = '/run/cluster-os-scratch/lease-until'
-const HAS_LIBRARY = 'grep -z ^LD_PRELOAD= /proc/$(systemctl show -P MainPID cluster-os-scratch)/environ'
+const HAS_LIBRARY =
+  'grep -z ^LD_PRELOAD= /proc/$(systemctl show -P MainPID cluster-os-scratch)/environ'
 
 async function assertShared(word: string): Promise<void> {
   await untilThere(three, `mountpoint /scratch && echo ${word} > /scratch/public/word`)

@@ -71,14 +71,13 @@ class Cluster {
     }
   }
 
-  /** Checks that all members agree on the voters, and that these are live and right in number. */
-  look(): void {
+  /** Checks that all members agree on the voters, and on their number, with as many live as can be. */
+  look(wanted = VOTERS[this.members.length] ?? 0): void {
     const { members } = this
     const sets = members.map(({ election }) => election?.voterSets.current?.voters ?? [])
-    const wanted = VOTERS[members.length]
     const there = members.filter((node) => this.isVoter(node)).length
     const seen = [new Set(sets.map(String)).size, sets[0]?.length, there]
-    assert.deepEqual(seen, [1, wanted, wanted], this.#again)
+    assert.deepEqual(seen, [1, wanted, Math.min(wanted, members.length)], this.#again)
   }
 
   /** Picks by `turn` among the voters' coordinator, another voter and a non-voter, if present. */
@@ -112,18 +111,27 @@ test('from one node to five and back there is a coordinator, whoever leaves', ()
   }
 })
 
-test('from one node to five and back there is a coordinator, whoever dies', () => {
+test('from five nodes to two there is a coordinator, whoever dies, and three voters stay', () => {
   for (const seed of SEEDS) {
     const cluster = new Cluster(seed, 5)
-    for (let turn = seed; cluster.members.length > 1; turn++) {
-      const node = cluster.chosen(turn)
-      // A cluster of two cannot lose its only voter: see below.
-      const isOnly = cluster.members.length === 2 && cluster.isVoter(node)
-      cluster.world.kill(isOnly ? cluster.chosen(2) : node)
+    for (let turn = seed; cluster.members.length > 2; turn++) {
+      cluster.world.kill(cluster.chosen(turn))
       cluster.run(REPLACED_MS)
-      cluster.look()
+      cluster.look(3)
     }
   }
+})
+
+test('an absent voter keeps its seat when the others restart, until one of them leaves', () => {
+  const cluster = new Cluster(SEED, 3)
+  const { world } = cluster
+  const [, ...others] = world.nodes
+  for (const node of world.nodes) world.kill(node)
+  for (const node of others) world.start(node)
+  world.run(world.nowMs + 2 * REPLACED_MS)
+  cluster.look(3)
+  cluster.leave(cluster.chosen(0))
+  cluster.look()
 })
 
 test('of five nodes three may leave at once', () => {

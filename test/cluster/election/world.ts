@@ -327,7 +327,17 @@ export class ElectionWorld {
   }
 
   #peers(node: SimVoter): Peer[] {
-    return [...node.heard].map(([id, { isHere, sinceMs }]) => ({ id, isHere, sinceMs, ...WELL }))
+    const heard = [...node.heard].map(([id, { isHere, sinceMs }]) => ({ id, isHere, sinceMs }))
+    // As the driver does for voters that gossip has forgotten.
+    const forgotten = (node.election?.voterSets.current?.voters ?? [])
+      .filter((id) => !node.heard.has(id))
+      .map((id) => ({ id, isHere: false, sinceMs: Number.NEGATIVE_INFINITY }))
+    const left = new Set(this.nodes.filter(({ hasLeft }) => hasLeft).map(({ id }) => id))
+    return [...heard, ...forgotten].map((peer) => ({
+      ...peer,
+      ...WELL,
+      hasLeft: !peer.isHere && left.has(peer.id),
+    }))
   }
 
   /** Makes a coordinator act on every member periodically. */

@@ -20,7 +20,6 @@ import { attachNodes, type Ran, startNodes, type TestNode } from '../nodes.ts'
 import type { Release } from '../released.ts'
 import { until, untilThere } from '../wait.ts'
 
-const NODES = 3
 const PASSWORD = 'correct horse'
 
 /** Runs on each new machine before it joins. */
@@ -33,6 +32,11 @@ export class ServicesLab {
   operator!: Environments
   /** Of the user demo. The user `other` has none. */
   password = ''
+  readonly #count: number
+
+  constructor(nodes = 3) {
+    this.#count = nodes
+  }
 
   get nodes(): readonly [TestNode, TestNode, TestNode] {
     return this.cluster.started.nodes as [TestNode, TestNode, TestNode]
@@ -53,7 +57,7 @@ export class ServicesLab {
 
   /** Uses the lab that LAB= names if it exists, and else creates one. */
   async start(services = 'all', prepare?: Prepare): Promise<void> {
-    const attached = await attachNodes(NODES)
+    const attached = await attachNodes(this.#count)
     if (attached === undefined) return this.create(services, prepare)
     this.cluster = Cluster.of(attached)
     await this.#complete()
@@ -63,7 +67,7 @@ export class ServicesLab {
   async create(names: string, prepare?: Prepare, release?: Release): Promise<void> {
     const services = servicesOf(names)
     const [packed, deb] = [await packedForLab(services), release?.deb ?? (await ensurePackage())]
-    const started = await startNodes(NODES, { base: SERVICES_BASE })
+    const started = await startNodes(this.#count, { base: SERVICES_BASE })
     const { lab, nodes } = started
     const operator = new Operator(lab, 'operator', names, release?.folder)
     this.cluster = Cluster.of(started)

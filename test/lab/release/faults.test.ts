@@ -1,9 +1,10 @@
 // The gate's stage `faults`: a cluster with all services meets each kind of fault once under the
-// history checker, and is then shut down and started.
+// history checker, and is then switched off and on.
 import assert from 'node:assert/strict'
 import { labSuite } from '../../harness.ts'
 import { untilCopied } from '../acceptance/accounting-faults.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
+import { eveningAndMorning } from '../acceptance/mornings.ts'
 import { shutdownTests } from '../acceptance/power.ts'
 import { sbatch, untilRecorded } from '../acceptance/slurm.ts'
 import { Checker } from '../history/checker.ts'
@@ -41,7 +42,7 @@ let earlierJob: string
 test.before(async () => {
   await lab.start('all', addReleaseDisk)
   await recovered(lab)
-  token = await askHub(lab.node)
+  token = await askHub(lab.node, '', 'demo', lab.password)
   const name = `earlier-${Date.now()}`
   earlierJob = await sbatch(lab, 'demo', 'true', `-o /dev/null -J ${name}`)
   await untilRecorded(lab, earlierJob, 'COMPLETED')
@@ -73,6 +74,11 @@ test('accounting has the earlier job and records a new one, and the hub knows th
   await untilRecorded(lab, earlierJob, 'COMPLETED')
   await untilRecorded(lab, await sbatch(lab, 'demo', 'true', '-o /dev/null'), 'COMPLETED')
   assert.equal(await askHub(lab.node, token), 'demo')
+})
+
+test("after an evening the room works without SLURM's leader, which went off last", async () => {
+  const leader = await lab.cluster.leaderOf('slurm')
+  await eveningAndMorning(lab, [...lab.othersOf(leader), leader], leader)
 })
 
 shutdownTests(test, lab)

@@ -2,6 +2,7 @@
 // problem.
 
 import type { Status } from '../../cluster/agent/control/server.ts'
+import { TOO_FEW } from '../../cluster/agent/control/too-few.ts'
 import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import { DID_NOT_WAKE } from '../../cluster/sleep/sleepers.ts'
@@ -24,11 +25,16 @@ export const memberName = ({ name, hostname, id }: MemberView): string =>
 
 export function healthOf(status: Status, members: readonly MemberView[]): Health {
   const { services = [], warnings, risks = [] } = status
+  const tooFew = risks.filter(({ source }) => source === TOO_FEW)
+  // Without enough machines a missing leader is no fault of the role.
+  const isExplained = ({ failed }: ServiceStatus): boolean =>
+    tooFew.length > 0 && failed.every(({ code }) => code === 'no-leader')
   const problems = [
+    ...tooFew,
     ...nodeProblems(members, services),
-    ...services.flatMap(roleProblems),
-    ...risks.map(({ what, fix }) => ({ what, fix })),
-  ]
+    ...services.filter((each) => !isExplained(each)).flatMap(roleProblems),
+    ...risks.filter((each) => !tooFew.includes(each)),
+  ].map(({ what, fix }) => ({ what, fix }))
   // During an upgrade, the agent that answers may be too old to send codes.
   const isOtherPackage = ({ code }: NodeReason): boolean =>
     code === undefined ? isUpgrading(members) : code === 'other-package'

@@ -61,7 +61,7 @@ export async function memberNamed(
   context: CommandContext,
   minDigits = 1,
 ): Promise<MemberView> {
-  const members = await askMembers(flags, context)
+  const members = await askMembers(flags, context, true)
   // Names such as db1 are digits of an id too.
   const called = members.filter(({ hostname }) => hostname === name)
   // A node name is unique; but where a mistake is final, one that is a shared hostname is refused.
@@ -112,9 +112,14 @@ export async function leaveCommand(flags: MembersFlags, context: CommandContext)
   return 0
 }
 
-export async function askMembers(flags: AskFlags, context: CommandContext): Promise<MemberView[]> {
+/** `withAbsent`: also those that have been down for over a day, or since the agent started. */
+export async function askMembers(
+  flags: AskFlags,
+  context: CommandContext,
+  withAbsent = false,
+): Promise<MemberView[]> {
   const members: MemberView[] = []
-  for await (const member of ask<MemberView>({ ask: 'members' }, flags, context)) {
+  for await (const member of ask<MemberView>({ ask: 'members', withAbsent }, flags, context)) {
     members.push(member)
   }
   return members

@@ -77,7 +77,7 @@ function steady(key: string, value: unknown, { watch }: StatusFlags): unknown {
 
 async function askScreen(flags: StatusFlags, context: CommandContext): Promise<Screen> {
   const told = await askOnce<Status>({ ask: 'status' }, flags, context)
-  const members = await askMembers(flags, context)
+  const members = await askMembers(flags, context, true)
   const isHere = (await currentContact()) === undefined
   const status = { ...told, warnings: [...told.warnings, ...(isHere ? rootKeyWarnings(told) : [])] }
   const offers = await askOffers(status, flags, context)

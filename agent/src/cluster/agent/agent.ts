@@ -218,6 +218,7 @@ class Agent implements ControlPort {
       keep: (statements) => {
         this.#memory.changed()
         this.#gate.membersChanged()
+        this.#elections?.membersChanged()
         this.#reconciler.trustStoreChanged(statements)
       },
       event: (event) => this.#event(event),

@@ -10,7 +10,7 @@ import { VOTERS } from '../election/reconfiguration.ts'
 import type { ElectionEvent, Role } from '../election/types.ts'
 import { acceptedAt } from '../gate/members.ts'
 import { Leaders } from '../leader/leaders.ts'
-import { isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
+import { absentView, isUpgrading, type MemberView, memberViews } from '../node/member-view.ts'
 import { MIN_DEBOUNCE_MS, Overload } from '../node/overload.ts'
 import type { RoleReport, Targets } from '../node/published.ts'
 import { rolesView } from '../node/role-view.ts'
@@ -211,6 +211,14 @@ export class Services {
     return [...members, ...this.sleep.sleepers.forgotten(members)]
   }
 
+  /** The members that are down, and that gossip has forgotten. */
+  absent(): MemberView[] {
+    const { trustStore, network } = this.#port.network
+    return this.#directory
+      .absent(this.placement.members)
+      .map((node) => absentView(node, trustStore, network))
+  }
+
   #place({ desired, works, choices } = this.#active()): Placement {
     const { gossip, trustStore, network } = this.#port.network
     return place({
@@ -358,8 +366,7 @@ export class Services {
     }
     this.#placement = undefined
     const works = this.works()
-    const isUsed = groups !== undefined || works.some(({ service }) => service !== undefined)
-    if (isUsed) this.#directory.remember(this.placement.members)
+    this.#directory.remember(this.placement.members)
     for (const role of this.progress.roles()) {
       if (!this.#isOn(role) && removalOf(role) === undefined) this.progress.forget(role)
     }

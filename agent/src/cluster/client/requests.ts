@@ -41,8 +41,10 @@ export interface WakeRequest {
 export type Request =
   | SleepRequest
   | WakeRequest
-  | { readonly ask: 'status' | 'members' | 'metrics' | 'events' | 'leave' | 'doctor' | 'reload' }
+  | { readonly ask: 'status' | 'metrics' | 'events' | 'leave' | 'doctor' | 'reload' }
   | { readonly ask: 'roles' | 'config' }
+  /** `withAbsent`: also the members that gossip has forgotten. Earlier agents ignore it. */
+  | { readonly ask: 'members'; readonly withAbsent?: boolean }
   | { readonly ask: 'progress'; readonly role: string; readonly progress: Progress }
   | {
       readonly ask: 'targets'

@@ -84,6 +84,12 @@ export const VOTE_AGAIN_MS = 2000
 /** The minimum interval between term increases that peers can force on a coordinator. */
 export const RAISE_AGAIN_MS = 10_000
 
+/**
+ * Absent voters keep their seats rather than the set falling below this size. A room that is
+ * switched off one machine at a time would otherwise end with one voter, and need it to start.
+ */
+export const MIN_VOTERS_KEPT = 3
+
 /** The size of the voter set. One voter tolerates no failure, and five tolerate any two. */
 export function votersFor(candidates: number): number {
   if (candidates < 3) return 1

@@ -11,6 +11,7 @@ import {
   GENESIS_PATIENCE_MS,
   JOINT_PHASE_MS,
   MAX_QUIET_SLOWNESS,
+  MIN_VOTERS_KEPT,
   QUIET_MS,
   REPLACE_AFTER_MS,
   VACANCY_CHECK_MS,
@@ -120,22 +121,26 @@ export class Reconfiguration {
     const { peers, moment } = this.#runtime
     const { nowMs } = moment
     for (const [id, untilMs] of this.#leaving) if (untilMs <= nowMs) this.#leaving.delete(id)
-    const stays = (id: NodeId): boolean => {
-      const peer = peers.get(id)
-      if (peer === undefined || !peer.mayCoordinate || this.#leaving.has(id)) return false
-      return peer.isHere || nowMs - peer.sinceMs < REPLACE_AFTER_MS
-    }
     const candidates = peers.candidates(VOTERS, nowMs).filter((id) => !this.#leaving.has(id))
-    const wanted = votersFor(Math.max(candidates.length, 1))
-    const kept = voters.filter(stays)
+    const staying = voters.filter(
+      (id) => peers.isEligible(id) && peers.get(id)?.hasLeft !== true && !this.#leaving.has(id),
+    )
+    // A lone candidate becomes the only voter when others leave, but never when they are absent.
+    if (candidates.length < 2 && staying.length === voters.length) return undefined
+    const absent = staying.filter((id) => !candidates.includes(id))
+    const isRecent = (id: NodeId): boolean =>
+      nowMs - (peers.get(id)?.sinceMs ?? 0) < REPLACE_AFTER_MS
     // When the set shrinks, the better-ranked voters stay.
     const order = [
-      ...candidates.filter((id) => kept.includes(id)),
-      ...kept.filter((id) => !candidates.includes(id)),
-      ...candidates.filter((id) => !kept.includes(id)),
+      ...candidates.filter((id) => staying.includes(id)),
+      ...absent.filter(isRecent),
+      ...candidates.filter((id) => !staying.includes(id)),
+      ...absent.filter((id) => !isRecent(id)),
     ]
+    const canKeep = candidates.length >= 2 && order.length >= MIN_VOTERS_KEPT
+    const wanted = Math.max(votersFor(candidates.length), canKeep ? MIN_VOTERS_KEPT : 1)
     const chosen = order.slice(0, wanted)
-    if (chosen.length < wanted) return undefined
+    if (chosen.length < wanted || !hasMajority(chosen, new Set(candidates))) return undefined
     const isSame = chosen.length === voters.length && chosen.every((id) => voters.includes(id))
     // Wait for stable membership, so that many joins and departures cause a single change.
     return isSame || !this.#isQuiet() ? undefined : chosen.toSorted()

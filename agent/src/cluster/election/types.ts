@@ -15,6 +15,8 @@ export interface Peer {
   readonly id: NodeId
   /** Alive, or suspect. */
   readonly isHere: boolean
+  /** It has announced that it leaves the cluster. A member that is only absent may return. */
+  readonly hasLeft?: boolean
   /** Whether its certificate allows it to coordinate. */
   readonly mayCoordinate: boolean
   readonly isHealthy: boolean
@@ -42,7 +44,7 @@ export interface Role {
 export type Input =
   | { readonly kind: 'start' }
   | { readonly kind: 'wake' }
-  /** All members, including this node. Sent whenever one changes. */
+  /** All members, including this node and the absent voters. Sent whenever one changes. */
   | { readonly kind: 'peers'; readonly peers: readonly Peer[] }
   /** Roles that this cluster has. */
   | { readonly kind: 'roles'; readonly roles: readonly Role[] }

@@ -54,6 +54,8 @@ function commandOf(
   const properties = [
     'KillMode=mixed',
     'TimeoutStopSec=60',
+    // At a shutdown the agent stops first, so that it can send the last snapshot and hand over.
+    'Before=cluster-os.service',
     `ExecStopPost=${PROGRAM} kill`,
     // It exists while this node leads, so that units can assert that.
     `RuntimeDirectory=cluster-os-leader/${role}`,

@@ -9,7 +9,7 @@ import { meshIpv6 } from '../identity/mesh-address.ts'
 import { prefixText } from '../identity/mesh-prefix.ts'
 import type { TrustStore } from '../identity/trust/trust-store.ts'
 import { addressKey } from '../protocol/encoding/address.ts'
-import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
 import { type Details, readDetails } from './parse-details.ts'
 
 export interface MemberView {
@@ -92,6 +92,30 @@ function memberView(
     ...(body.wireguardKey === undefined ? {} : { wireguardKey: base64(body.wireguardKey) }),
     ...(body.agentDigest === undefined ? {} : { agentDigest: hex(body.agentDigest) }),
     ...(details === undefined ? {} : { details }),
+  }
+}
+
+/** A member of which only the name is left. */
+export function absentView(
+  { id, name }: { readonly id: NodeId; readonly name: string },
+  trustStore: TrustStore,
+  network: MeshNetwork,
+): MemberView {
+  return {
+    id,
+    short: shortOf(id),
+    isSelf: false,
+    state: 'dead',
+    hostname: name,
+    name,
+    addresses: [],
+    boot: 0,
+    incarnation: 0,
+    roles: [],
+    mayCoordinate: trustStore.mayCoordinate(id),
+    health: [],
+    overlayIpv6: meshIpv6(network.clusterId, id),
+    overlayNetwork: prefixText(network.ipv4),
   }
 }
 

@@ -39,13 +39,20 @@ export interface RolesView {
   readonly groups?: readonly string[]
 }
 
-/** `pauseOf`: until when a role is paused, in milliseconds since 1970. */
+/**
+ * `pauseOf`: until when a role is paused, in milliseconds since 1970. `absent`: the members that
+ * gossip has forgotten.
+ */
 export function rolesView(
   core: Election,
   gossip: Gossip,
   pauseOf: (role: string) => number | undefined,
+  absent: readonly Named[] = [],
 ): RolesView {
-  const hostnameOf = (id: NodeId): string => gossip.memberTable.get(id)?.record.body.hostname ?? ''
+  const hostnameOf = (id: NodeId): string =>
+    gossip.memberTable.get(id)?.record.body.hostname ??
+    absent.find((each) => each.id === id)?.hostname ??
+    ''
   const { current } = core.voterSets
   const isThere = (id: NodeId): boolean => {
     const member = gossip.memberTable.get(id)
@@ -82,17 +89,3 @@ export function rolesView(
 /** A member's display name. */
 export const nameOf = ({ id, hostname }: { id: string; hostname: string }): string =>
   hostname || id.slice(0, 20)
-
-/** A warning if too few voters are present to elect a coordinator. */
-export function votersWarning({ voters, version, areEnough }: RolesView): string | undefined {
-  if (version === 0 || areEnough) return undefined
-  const gone = voters.filter((voter) => !voter.isHere)
-  const names = gone.map(nameOf).join(', ')
-  // A revoked node is not notified: to it, all the others appear to be gone.
-  const isAlone = voters.length > 2 && gone.length >= voters.length - 1
-  const first = isAlone ? 'first check whether this machine is cut off or revoked; ' : ''
-  return (
-    `${gone.length} of ${voters.length} voters are gone (${names}), so nobody can be elected: ` +
-    `${first}bring them back, or name others with cluster-os voters reset --to NODE`
-  )
-}

@@ -92,6 +92,13 @@ export class Directory {
     })
   }
 
+  /** The nodes that are down, and not among `members`. */
+  absent(members: readonly PlacedMember[]): KnownNode[] {
+    return this.nodes(members)
+      .slice(members.length)
+      .filter(({ state }) => state === 'down')
+  }
+
   /** For `all` and each group of the configuration: its members that are up or down. */
   groups(
     members: readonly PlacedMember[],

@@ -7,7 +7,7 @@ import type { Protection, Warning } from '../../node/published.ts'
 import type { OperatorBody } from '../../protocol/admission.ts'
 
 export interface Risk extends Warning {
-  /** A role, or `disk` or `keys`. */
+  /** A role, or `disk`, `keys` or `quorum`. */
   readonly source: string
 }
 

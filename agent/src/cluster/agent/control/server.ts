@@ -46,7 +46,7 @@ export interface ControlPort {
   /** Read-only views of the agent and its cluster. */
   readonly overview: {
     status(): Status
-    members(): readonly MemberView[]
+    members(withAbsent?: boolean): readonly MemberView[]
     roles(): RolesView
     /** The active configuration and its history. */
     config(): ConfigView
@@ -135,7 +135,7 @@ async function answerKnown(request: Request, answer: Answer, port: ControlPort):
       answer.write(port.overview.status())
       break
     case 'members':
-      for (const member of port.overview.members()) answer.write(member)
+      for (const member of port.overview.members(request.withAbsent)) answer.write(member)
       break
     case 'roles':
       answer.write(port.overview.roles())
@@ -232,7 +232,6 @@ function reloaded(port: ControlPort): unknown {
 
 const WORDS = [
   'status',
-  'members',
   'metrics',
   'events',
   'leave',
@@ -255,6 +254,7 @@ function parse(line: string): Request | undefined {
     const { ask, role, to, statements, document } = value
     if (ask === 'wake') return parseWake(value)
     if (ask === 'sleep') return parseSleep(value)
+    if (ask === 'members') return { ask, withAbsent: value['withAbsent'] === true }
     if (typeof ask !== 'string' || !WORDS.includes(ask)) return undefined
     const question = ROLE_QUESTIONS.find((each) => each === ask)
     if (question !== undefined) {

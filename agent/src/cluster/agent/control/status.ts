@@ -27,6 +27,7 @@ import { keyRisks, lastGoodOf, lowSpace, memberRisks, type Risk } from './protec
 import { RecentCounts } from './recent-counts.ts'
 import type { Status } from './server.ts'
 import { maintenanceNotes, serviceDiagnoses } from './service-diagnoses.ts'
+import { tooFewRisks } from './too-few.ts'
 import { failuresOf, versionWarnings, warningsOf } from './warnings.ts'
 
 export interface StatusSources {
@@ -55,6 +56,7 @@ export interface StatusSources {
     readonly counters: Counters
     readonly placement: { readonly groups: readonly string[] }
     members(): MemberView[]
+    absent(): MemberView[]
     summaries(): ServiceStatus[]
   }
 }
@@ -63,6 +65,8 @@ const countsOf = (members: readonly MemberView[]): Record<string, number> =>
   Object.fromEntries(
     [...Map.groupBy(members, ({ state }) => state)].map(([state, own]) => [state, own.length]),
   )
+
+const asDiagnosis = ({ what, fix }: Risk): Diagnosis => ({ what, mend: fix })
 
 export class Overview {
   readonly #parts: StatusSources
@@ -87,7 +91,7 @@ export class Overview {
   status(): Status {
     const { clock, gossip, membership, settings, stage, store } = this.#parts
     const { nodeId, addresses } = gossip.record.body
-    const members = this.members()
+    const members = this.members(true)
     const sleptS = sleptSeconds(members, Math.floor(clock.wall() / 1000))
     return {
       id: nodeId,
@@ -103,24 +107,29 @@ export class Overview {
       config: this.#parts.desired.current?.version ?? 0,
       rootKeyPlaces: store.rootKeyPlaces(),
       warnings: this.#warnings(),
-      risks: this.#risks(members),
+      risks: [...tooFewRisks(this.roles(), members), ...this.#risks(members)],
       lastGood: lastGoodOf(members),
       ...(sleptS > 0 && { sleptS }),
     }
   }
 
-  members(): MemberView[] {
-    return this.#parts.services.members()
+  /** `withAbsent`: also those that gossip has forgotten, as dead members. */
+  members(withAbsent = false): MemberView[] {
+    const { services } = this.#parts
+    const members = services.members()
+    const others = withAbsent ? services.absent() : []
+    return [...members, ...others.filter(({ id }) => !members.some((each) => each.id === id))]
   }
 
   roles(): RolesView {
     const { clock, desired, gossip } = this.#parts
     const core = this.#parts.elections()
     if (core === undefined) return { roles: [], voters: [], version: 0, areEnough: false }
-    const view = rolesView(core, gossip, (role) => {
+    const pauseOf = (role: string): number | undefined => {
       const { pausedUntilMs = 0 } = desired.current?.desired.roles.get(role) ?? {}
       return pausedUntilMs > clock.wall() ? pausedUntilMs : undefined
-    })
+    }
+    const view = rolesView(core, gossip, pauseOf, this.#parts.services.absent())
     const { groups } = this.#parts.services.placement
     return groups.length === 0 ? view : { ...view, groups }
   }
@@ -157,7 +166,7 @@ export class Overview {
     const datesElsewhereS = await peerClockTimes(others, gate.peers, clock)
     const { nodeId, addresses, status, roles, hostname } = gossip.record.body
     const run = this.roles().roles.flatMap(({ role }) => (role === VOTERS ? [] : [role]))
-    const members = this.members()
+    const members = this.members(true)
     const found = diagnose({
       settings: settings(),
       addresses: addresses.map(addressKey),
@@ -178,13 +187,11 @@ export class Overview {
       uptimeMs: this.#uptimeMs(),
     })
     return [
+      ...tooFewRisks(this.roles(), members).map(asDiagnosis),
       ...found,
       ...maintenanceNotes(members),
       ...serviceDiagnoses(this.#parts.services.summaries()),
-      ...[...this.#risks(members), ...lowSpace(members)].map(({ what, fix }) => ({
-        what,
-        mend: fix,
-      })),
+      ...[...this.#risks(members), ...lowSpace(members)].map(asDiagnosis),
     ]
   }
 
@@ -204,8 +211,7 @@ export class Overview {
   #warnings(): string[] {
     const { gossip, store, settings, figuresFailure, gate, desired, bundles } = this.#parts
     const own = settings()
-    const roles = this.roles()
-    const names = roles.roles.map(({ role }) => role)
+    const names = this.roles().roles.map(({ role }) => role)
     return warningsOf({
       record: gossip.record.body,
       isCutOff: isCutOff(gossip),
@@ -216,7 +222,6 @@ export class Overview {
       configWarning: desired.warning,
       versionWarnings: versionWarnings(gossip.memberTable.all()),
       roleWarnings: [...bundles.warnings, ...failuresOf(roleHistoryFolder(own), names)],
-      roles,
     })
   }
 }

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { fileKind } from '../../../shared/sys/files.ts'
 import type { Member } from '../../gossip/state/member-table.ts'
 import { isCompatible, PROTOCOL } from '../../gossip/state/version.ts'
-import { type RolesView, votersWarning } from '../../node/role-view.ts'
 import type { RecordBody } from '../../protocol/record.ts'
 import { readRunHistory } from '../../reconciler/backoff.ts'
 
@@ -20,7 +19,6 @@ export interface WarningInputs {
   readonly configWarning: string | undefined
   readonly versionWarnings: readonly string[]
   readonly roleWarnings: readonly string[]
-  readonly roles: RolesView
 }
 
 /** Warnings for roles whose last run failed on this node. `folder` holds their run histories. */
@@ -47,7 +45,7 @@ const versions = ({ lowest, highest }: RecordBody['protocol']): string =>
   lowest === highest ? `version ${lowest}` : `versions ${lowest} to ${highest}`
 
 export function warningsOf(inputs: WarningInputs): string[] {
-  const { record, seed, seedFailure, roles, roleWarnings } = inputs
+  const { record, seed, seedFailure, roleWarnings } = inputs
   const { figuresFailure, gateFailure, configWarning } = inputs
   const { addresses, status } = record
   const cutOff = 'no other member answers any more; why: cluster-os doctor'
@@ -55,7 +53,6 @@ export function warningsOf(inputs: WarningInputs): string[] {
     seedFailure === undefined
       ? 'could admit other machines: remove it'
       : `is not used: ${seedFailure}`
-  const noVoters = votersWarning(roles)
   return [
     ...(addresses.length === 0 ? ['no network address that others could use'] : []),
     ...(inputs.isCutOff ? [cutOff] : []),
@@ -66,6 +63,5 @@ export function warningsOf(inputs: WarningInputs): string[] {
     ...(configWarning === undefined ? [] : [configWarning]),
     ...inputs.versionWarnings,
     ...roleWarnings,
-    ...(noVoters === undefined ? [] : [noVoters]),
   ]
 }

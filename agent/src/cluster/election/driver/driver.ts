@@ -203,16 +203,27 @@ export class Elections {
       const before = this.#since.get(id)
       const since = before?.isHere === isThere ? before : { isHere: isThere, sinceMs: nowMs }
       this.#since.set(id, since)
+      const hasLeft = gossip.stateOf(member) === 'left'
       const { health, roles } = record.body
       const isShort = health?.isShortOfMemory === true || health?.isShortOfDisk === true
       const isHealthy = health?.isUnhealthy !== true && !isShort
       const mayCoordinate = trustStore.mayCoordinate(id)
-      peers.push({ id, ...since, mayCoordinate, isHealthy, tier: tierOf(id), roles })
+      peers.push({ id, ...since, hasLeft, mayCoordinate, isHealthy, tier: tierOf(id), roles })
     }
     for (const id of this.#since.keys()) {
       if (gossip.memberTable.get(id) === undefined) this.#since.delete(id)
     }
-    this.input({ kind: 'peers', peers })
+    this.input({ kind: 'peers', peers: [...peers, ...this.#forgottenVoters()] })
+  }
+
+  /** Gossip forgets an absent member at a restart, or after a day. Its certificate stays. */
+  #forgottenVoters(): Peer[] {
+    const { gossip, trustStore } = this.#port
+    const { current, successor } = this.core.voterSets
+    const absent = { isHere: false, isHealthy: true, sinceMs: Number.NEGATIVE_INFINITY, roles: [] }
+    return [...new Set([...(current?.voters ?? []), ...(successor?.voters ?? [])])]
+      .filter((id) => gossip.memberTable.get(id) === undefined)
+      .map((id) => ({ ...absent, id, mayCoordinate: trustStore.mayCoordinate(id) }))
   }
 
   #carryOut(effect: Effect): void {
@@ -242,6 +253,7 @@ export class Elections {
         return this.#release()
       case 'event':
         log(this.#lineOf(effect.event))
+        if (effect.event.kind === 'voters') this.membersChanged()
         return this.#port.event(effect.event)
     }
   }
