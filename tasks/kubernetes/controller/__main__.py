@@ -1,4 +1,4 @@
-"""cluster-os-kubernetes [serve] | stop | leave | purge | snapshot | issue NAME...
+"""cluster-os-kubernetes [serve] | stop | end-pods | leave | purge | snapshot | issue NAME...
 cluster-os-kubernetes recover [SNAPSHOT [TOKEN_FILE]]"""
 
 import os
@@ -7,7 +7,7 @@ from pathlib import Path
 
 from cluster_os.system import Failure
 
-from . import hooks, operations
+from . import hooks, operations, poweroff
 from .common import ROLE
 from .service import Service
 
@@ -29,6 +29,8 @@ def main(words: list[str]) -> int:
             hooks.sleep()
         case ["stop"]:
             operations.stop()
+        case ["end-pods"]:
+            poweroff.end_pods()
         case ["purge"]:
             operations.purge()
         case ["snapshot"]:

@@ -4,5 +4,5 @@
   copy: {src: routes, dest: /usr/local/sbin/cluster-os-k3s-routes, mode: '0755'}
 
 - name: Install the unit of k3s
-  copy: {src: k3s.service, dest: /etc/systemd/system/k3s.service, mode: '0644'}
+  template: {src: k3s.service.j2, dest: /etc/systemd/system/k3s.service, mode: '0644'}
   notify: Reload systemd

@@ -2,6 +2,7 @@
 kube-containerd:
   about: containerd of Kubernetes
   start: /usr/bin/containerd --config containerd.toml
+  ends_pods: true
   more: [Type=notify, Delegate=yes, KillMode=process, TasksMax=infinity, EnvironmentFile=-/etc/cluster-os-proxy.env]
 kube-etcd:
   about: etcd of Kubernetes
@@ -33,6 +34,8 @@ kube-apiserver:
     --service-account-key-file server/accounts.key --service-account-signing-key-file server/accounts.key
     --service-cluster-ip-range 10.43.0.0/16
   mutating: ' --feature-gates MutatingAdmissionPolicy=true --runtime-config admissionregistration.k8s.io/v1beta1=true'
+  # It has no state. After SIGTERM it would wait a minute for its watches, and for an etcd without a majority.
+  more: [KillSignal=SIGKILL, SuccessExitStatus=SIGKILL]
 kube-controller-manager:
   about: Kubernetes controller manager
   start: >-
