@@ -66,11 +66,12 @@
   command: runuser -u slurm -- {{ accounting_program }} sync
   register: accounting_synced
   changed_when: accounting_synced.stdout != ''
-  when: inventory_hostname == cluster_os_leader and cluster_os_leader_ready
+  when: cluster_os_is_leader and cluster_os_leader_ready
 
-# slurmctld needs slurmdbd and the accounts once. From then on it has a copy of them.
+# slurmctld needs slurmdbd and the accounts once. From then on it has a copy of them. A node
+# that is connected does not read the leader's state, so a new leader starts no play there.
 - name: Connect SLURM to the database
-  when: cluster_os_leader_ready or 'connected' in accounting_node.stdout_lines
+  when: "'connected' in accounting_node.stdout_lines or cluster_os_leader_ready"
   block:
     - name: Write the default time of users with a lower maximum
       copy:

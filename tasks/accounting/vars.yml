@@ -8,7 +8,7 @@ accounting_is_initial: "{{ 'accounting' in cluster_os_initial_roles | default([]
 # Other nodes do not read the users, so a new user starts no play there. With limits by name all do,
 # as any node may become SLURM's controller and then needs the users' default times.
 accounting_has_users: >-
-  {{ inventory_hostname == cluster_os_leader or 'slurm_controller' in group_names
+  {{ cluster_os_is_leader or 'slurm_controller' in group_names
      or accounting_user_limits is defined or accounting_group_limits is defined }}
 accounting_users: "{{ cluster_os_users if accounting_has_users else [] }}"
 

@@ -14,11 +14,13 @@
     - name: Read the settings
       role_settings: {role: apps, others: [../lib]}
 
+    # Only the leader takes the address. On the others, this would run the play at every join.
     - name: Check that the cluster's address is free
       assert:
         that: not apps_settings.lan_address or apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
         fail_msg: lan_address is a node's address; it takes a free IPv4 address of the nodes' network
         quiet: true
+      when: cluster_os_is_leader
 
     - name: Create the folders
       file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}

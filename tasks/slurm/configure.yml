@@ -97,10 +97,6 @@
     mode: '0644'
   when: slurm_is_cluster
 
-- name: List the nodes that are down or have departed
-  template: {src: absent-nodes.j2, dest: /etc/slurm/absent-nodes, mode: '0644'}
-  when: slurm_is_cluster and slurm_is_controller
-
 - name: Give the controller the timetable
   copy: {dest: /etc/slurm/timetable-v1.json, content: "{{ role_settings.slurm_timetable | to_json }}\n", mode: '0644'}
   when: slurm_is_cluster

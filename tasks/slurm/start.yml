@@ -20,17 +20,12 @@
   file: {path: /etc/systemd/system/multi-user.target.wants/slurmctld.service, state: absent}
   when: slurm_is_cluster
 
-- name: Drain or remove the nodes that are absent
-  command: /usr/local/sbin/cluster-os-slurm controller-sync
-  register: slurm_synced
-  changed_when: slurm_synced.stdout != ''
-  when: slurm_is_cluster and slurm_is_controller and slurm_is_up
-
 - name: Start slurmd at boot
   systemd: {name: slurmd.service, enabled: true}
 
+# In a cluster controller/members.py does this, once slurmctld runs.
 - name: Run slurmd, registered as this node is now
   command: /usr/local/sbin/cluster-os-slurm node-sync
   register: slurm_registered
   changed_when: slurm_registered.stdout != ''
-  when: slurm_is_up
+  when: not slurm_is_cluster

@@ -1,8 +1,8 @@
 # The settings are declared in meta/argument_specs.yml.
-slurm_is_cluster: "{{ cluster_os_leader is defined }}"
-slurm_controller: "{{ cluster_os_leader if slurm_is_cluster else groups['slurm_controller'] | default([]) | first | default('') }}"
-slurm_is_controller: "{{ inventory_hostname == slurm_controller }}"
-slurm_is_up: "{{ cluster_os_leader_ready | default(true) }}"
+# Reading the leader's name would run the play on every node when another one leads.
+slurm_is_cluster: "{{ cluster_os_address is defined }}"
+slurm_controller: "{{ groups['slurm_controller'] | default([]) | first | default('') }}"
+slurm_is_controller: "{{ cluster_os_is_leader if slurm_is_cluster else inventory_hostname == slurm_controller }}"
 slurm_address: >-
   {{ cluster_os_address if slurm_is_cluster else slurm_controller_address
      | default(hostvars[slurm_controller].ansible_host | default(slurm_controller)) }}

@@ -2,7 +2,6 @@
 system_host: "{{ system_probe.stdout | from_json }}"
 system_keeps_time: "{{ role_settings.system_chrony | default(role_settings.slurm_chrony) | bool }}"
 system_missing: "{{ system_host.missing.split() | reject('equalto', '' if system_keeps_time else 'chrony') | list }}"
-system_time_peers: "{{ cluster_os_groups.all | map(attribute='ipv4') | select('match', '[0-9.]+$') | sort | list }}"
 system_apt_timers: [apt-daily.timer, apt-daily-upgrade.timer]
 
 # By their name in files/.

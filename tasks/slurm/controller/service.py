@@ -15,6 +15,7 @@ from cluster_os.controller import Controller
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
+from members import AbsentNodes, Registration
 from recovery import BY_SLURM, Recovery, resume_command
 from rooms import Rooms
 from saver import Saver
@@ -41,6 +42,13 @@ HOLDS = {
 }
 
 
+def controllers_of(view: View) -> list[str]:
+    """An id for each slurmctld that runs on a node that is up. It changes at each start."""
+    others = [node for node in view.nodes.values() if node.is_up and node.id != view.me.id]
+    ids = [invocation("slurmctld.service"), *(node.values.get("started") for node in others)]
+    return [str(each) for each in ids if each]
+
+
 class Slurm(Controller):
     interval_s = POLL_S
     max_retry_s = 5
@@ -48,7 +56,7 @@ class Slurm(Controller):
     def __init__(self) -> None:
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
-        self.rooms = Rooms()
+        self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
         self.listers: dict[str, Lister] = {}
         # What the last good check of this node rested on, and how long it holds.
         self.checked: tuple[object, float] = (None, 0)
@@ -59,6 +67,9 @@ class Slurm(Controller):
         self.queue_warnings: list[Values] = []
 
     def reconcile(self, view: View) -> None:
+        # It is tried again in the next pass.
+        with suppress(Failure, OSError):
+            self.absent.follow(view)
         self.poll(view)
         # A full disk must not stop the checks below.
         with suppress(OSError):
@@ -72,6 +83,7 @@ class Slurm(Controller):
             return
         self.checked, self.warning = (None, 0), None
         sleeps = re.search("^SLEEP_AFTER=[1-9]", read_text(ETC / "sleep.env"), re.MULTILINE)
+        self.registration.begin(view, controllers_of(view))
         self.check_daemons()
         if sleeps:
             run(slurm.SLEEP_SCRIPT, "watch")
@@ -79,6 +91,7 @@ class Slurm(Controller):
         ends.prune()
         ends.repeat(view.me.name)
         node = slurm.read_nodes(view.me.name)[0]
+        self.registration.finish()
         self.evaluate(node, problem)
         # The leader has no mark for a drain that begins and ends between two of its polls.
         holds_s = UNCHANGED_MAX_S if node.takes_jobs and not sleeps else RECHECK_S
@@ -116,9 +129,8 @@ class Slurm(Controller):
             if isinstance(each, dict) and name in each
         ]
         features = {each: read_text(each) for each in ETC.glob("features.d/*")}
-        started = [invocation(f"{unit}.service") for unit in (*UNITS, "slurmctld")]
-        started += [node.values["started"] for node in others if node.values.get("started")]
-        return view.revision, marks, started, features, self.silent_mounts(), SLEPT.exists()
+        started = [invocation(f"{unit}.service") for unit in UNITS] + controllers_of(view)
+        return view.revision, view.paused, marks, started, features, self.silent_mounts(), SLEPT.exists()
 
     def silent_mounts(self) -> list[str]:
         mounts = filter(None, (read_text(each).split("\n")[0] for each in ETC.glob("mounts.d/*")))
@@ -134,7 +146,7 @@ class Slurm(Controller):
         if SLEPT.exists():
             run(slurm.SLEEP_SCRIPT, "resume")
         if not invocation("slurmd.service") and not SYNCED.exists():
-            # The playbook starts slurmd once the controller answers.
+            # slurmd is started once slurmctld runs.
             if run("systemctl", "show", "-P", "ActiveState", "slurmd").strip() == "inactive":
                 raise Waiting("waiting for the controller")
         for unit in UNITS:

@@ -42,7 +42,7 @@ class System(Controller):
         self.view, record = view, self.record
         disks.mount_late_disks()
         with suppress(OSError):
-            clock.keep()
+            clock.keep(view)
         self.listener.ensure(view)
         disks.undo_killed_move()
         self.due = due = due_run(view.vars, time.time())

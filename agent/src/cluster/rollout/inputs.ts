@@ -138,6 +138,9 @@ export function localData(
     ...nodeData(work, view),
     ...more,
     ...(work.service === undefined ? {} : ownData(view)),
+    ...(work.service?.leader && {
+      cluster_os_is_leader: view.placement.leaders.get(work.role)?.member.id === view.self.id,
+    }),
     ...(Object.keys(values).length === 0 ? {} : { cluster_os_secrets: values }),
     ...(users === undefined ? {} : { cluster_os_users: users }),
     ...(work.service?.hasReceipts && namesOf(view)),
