@@ -15,8 +15,8 @@
 
     - import_tasks: main.yml
   handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
+    - import_tasks: ../lib/reload.yml
+      vars: {reload_units: [slurmdbd.service, 'cluster-os-accounting-*']}
 
     - name: Reload slurmdbd
       command: systemctl try-reload-or-restart --no-block slurmdbd.service # noqa command-instead-of-module

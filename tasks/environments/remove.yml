@@ -4,6 +4,10 @@
   become: true
   gather_facts: false
   tasks:
+    # Or systemd may not know that its units are enabled: see ../lib/enable.yml.
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
     - name: Find the service
       stat: {path: /etc/systemd/system/cluster-os-environments.service}
       register: environments_unit

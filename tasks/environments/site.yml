@@ -9,5 +9,5 @@
   tasks:
     - import_tasks: main.yml
   handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
+    - import_tasks: ../lib/reload.yml
+      vars: {reload_units: ['cluster-os-environments*']}

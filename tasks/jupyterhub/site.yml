@@ -17,8 +17,8 @@
     - import_tasks: main.yml
       when: "'k8s_node' in group_names"
   handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
+    - import_tasks: ../lib/reload.yml
+      vars: {reload_units: ['cluster-os-jupyterhub*']}
 
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

@@ -16,8 +16,8 @@
       when: kubernetes_kind == 'k3s' and not kubernetes_left_out
     - import_tasks: start.yml
   handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
+    - import_tasks: ../lib/reload.yml
+      vars: {reload_units: [cluster-os-kubernetes.service, 'kube*', 'k3s*']}
 
     - name: Reload the firewall
       command: systemctl try-reload-or-restart kube-firewall.service # noqa command-instead-of-module

@@ -9,8 +9,8 @@
     mode: '0600'
   no_log: true
 
+- import_tasks: ../lib/enable.yml
+  vars: {enable_units: [cluster-os-kubernetes.service]}
+
 - name: Apply the changes
   meta: flush_handlers
-
-- name: Start the controller at boot
-  systemd: {name: cluster-os-kubernetes.service, enabled: true}

@@ -26,8 +26,8 @@
     - import_tasks: configure.yml
       when: packages_missing.stdout == '' or not ansible_check_mode
   handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
+    - import_tasks: ../lib/reload.yml
+      vars: {reload_units: ['cluster-os-monitoring-*']}
 
     - name: Restart what runs
       command: systemctl try-restart 'cluster-os-monitoring-*.service' # noqa command-instead-of-module

@@ -1,6 +1,6 @@
 # Each touches a daemon only if it runs: tasks/slurm/start.yml starts them.
-- name: Reload systemd
-  systemd: {daemon_reload: true}
+- import_tasks: ../lib/reload.yml
+  vars: {reload_units: [munge.service, slurmd.service, slurmctld.service]}
 
 - name: Restart munge
   command: systemctl try-restart munge.service # noqa command-instead-of-module

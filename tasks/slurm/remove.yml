@@ -4,6 +4,10 @@
   become: true
   gather_facts: false
   tasks:
+    # Or systemd may not know that its units are enabled: see ../lib/enable.yml.
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
     - name: Find the installed units
       shell: systemctl list-unit-files --no-legend slurmd.service slurmctld.service munge.service 'cluster-os-slurm-wake.*' || true
       register: slurm_units

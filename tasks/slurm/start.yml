@@ -1,8 +1,11 @@
+- import_tasks: ../lib/enable.yml
+  vars: {enable_units: [munge.service, slurmd.service]}
+
 - name: Apply the changes to running daemons
   meta: flush_handlers
 
 - name: Run munge
-  systemd: {name: munge.service, state: started, enabled: true}
+  systemd: {name: munge.service, state: started}
 
 - name: Run chrony
   systemd: {name: chrony.service, state: started, enabled: true}
@@ -19,9 +22,6 @@
 - name: Keep slurmctld from starting at boot
   file: {path: /etc/systemd/system/multi-user.target.wants/slurmctld.service, state: absent}
   when: slurm_is_cluster
-
-- name: Start slurmd at boot
-  systemd: {name: slurmd.service, enabled: true}
 
 # In a cluster controller/members.py does this, once slurmctld runs.
 - name: Run slurmd, registered as this node is now

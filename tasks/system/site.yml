@@ -59,12 +59,13 @@
         dest: /var/lib/cluster-os-system/artifact-folder
         mode: '0644'
 
+    - name: Limit a kernel's trial at boot
+      import_tasks: ../lib/enable.yml
+      vars: {enable_units: [cluster-os-kernel-trial.timer]}
+      when: not system_host.container
+
     - name: Apply the changes
       meta: flush_handlers
-
-    - name: Limit a kernel's trial at boot
-      systemd: {name: cluster-os-kernel-trial.timer, enabled: true}
-      when: not system_host.container and not ansible_check_mode
 
     # Containers share their host's clock.
     - name: Run chrony

@@ -28,11 +28,14 @@
     creates: /usr/local/bin/{{ item }}
   loop: "{{ tools_commands }}"
 
+- import_tasks: ../lib/enable.yml
+  vars: {enable_units: [cluster-os-caches.timer]}
+
 - name: Apply the changes
   meta: flush_handlers
 
 - name: Clean the caches daily
-  systemd: {name: cluster-os-caches.timer, state: started, enabled: true}
+  systemd: {name: cluster-os-caches.timer, state: started}
 
 # Names that copied scripts and lessons expect.
 - name: Offer source activate

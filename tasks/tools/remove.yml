@@ -5,6 +5,10 @@
   become: true
   gather_facts: false
   tasks:
+    # Or systemd may not know that its units are enabled: see ../lib/enable.yml.
+    - name: Reload systemd
+      systemd: {daemon_reload: true}
+
     - name: Find the timer
       stat: {path: /etc/systemd/system/cluster-os-caches.timer}
       register: tools_timer

@@ -8,8 +8,8 @@
   tasks:
     - import_tasks: main.yml
   handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}
+    - import_tasks: ../lib/reload.yml
+      vars: {reload_units: ['cluster-os-caches.*']}
 
     - name: Wake the role environments
       shell: systemctl try-reload-or-restart cluster-os-environments.service || true # noqa command-instead-of-module

@@ -114,8 +114,13 @@
         line: session optional pam_exec.so quiet stdout /usr/local/sbin/cluster-os-await-home
 
 - name: Run sshd
-  systemd: {name: ssh.service, state: started, enabled: true}
   when: users_found.ssh | length > 0 and role_settings.users_start_sshd
+  block:
+    - import_tasks: ../lib/enable.yml
+      vars: {enable_units: [ssh.service]}
+
+    - name: Start sshd
+      systemd: {name: ssh.service, state: started}
 
 - name: Apply the changes before a clash is reported
   meta: flush_handlers

@@ -15,7 +15,7 @@ import heal_queue
 from changes import connections
 from cluster_os.system import Failure, read_text, run, succeeds, write_file
 from home_files import is_skeleton
-from system import NAME, STATE, read_settings, wait_until
+from system import NAME, STATE, enable, read_settings, wait_until
 from view import ADDRESS, View, Volume, matches
 
 UNIT = "glusterd.service"
@@ -215,7 +215,8 @@ def is_healed(volume: Volume) -> bool:
 def start_server(view: View) -> None:
     Path(view.brick_folder).mkdir(mode=0o700, parents=True, exist_ok=True)
     write_file(SERVING, "")
-    run("systemctl", "enable", "--now", UNIT, timeout=150)
+    enable(UNIT)
+    run("systemctl", "start", UNIT, timeout=150)
 
 
 def stop_server() -> None:

@@ -29,6 +29,11 @@ def is_active(unit: str) -> bool:
     return run("systemctl", "show", "-P", "ActiveState", unit).strip() in ("active", "activating")
 
 
+def enable(unit: str) -> None:
+    """Without the reload of systemd, which takes seconds."""
+    run("env", "SYSTEMD_OFFLINE=1", "systemctl", "enable", unit)
+
+
 def wait_until(condition: Callable[[], object], timeout: float) -> bool:
     end = time.monotonic() + timeout
     while not condition():
