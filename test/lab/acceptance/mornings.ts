@@ -23,9 +23,15 @@ async function powerOff(lab: ServicesLab, node: TestNode): Promise<void> {
   lab.cluster.lose(node)
 }
 
+/** It does not wait for the end of the boot, as slurmd's start waits for the cluster. */
+async function switchOn(lab: ServicesLab, ...nodes: readonly TestNode[]): Promise<void> {
+  await $`docker start ${nodes.map(({ container }) => container)}`
+  lab.cluster.up.push(...nodes)
+}
+
 /** The first machine that is on says which others it needs. */
 async function startAlone(lab: ServicesLab, node: TestNode): Promise<void> {
-  await lab.cluster.restart(node)
+  await switchOn(lab, node)
   const first = `cluster-os status | grep -m1 '^problem'`
   await untilThere(node, `${first} | grep 'too few machines are on: switch on .*node[0-9]'`)
   assert.match(await node.read('cluster-os status'), RegExp(`: 1 of ${lab.nodes.length} nodes up`))
@@ -59,7 +65,7 @@ export async function eveningAndMorning(
   await overnight?.()
   const [early, ...others] = order.filter((node) => node !== missing) as [TestNode, ...TestNode[]]
   await startAlone(lab, early)
-  await lab.cluster.restart(...others)
+  await switchOn(lab, ...others)
   await lab.cluster.ready('slurm')
   await converge(early)
   await early.read(`scontrol release ${job}`)
@@ -71,7 +77,7 @@ export async function eveningAndMorning(
     await early.read('cluster-os status'),
     RegExp(`: ${length - 1} of ${length} nodes up`),
   )
-  await lab.cluster.restart(missing)
+  await switchOn(lab, missing)
   await untilSafe(lab.cluster, ...lab.nodes)
   for (const node of order) {
     const log = await node.read(`journalctl -q -o cat --since @${since} _PID=1`)

@@ -5,7 +5,7 @@ import type { InterfaceAddress } from '../../shared/net/interfaces.ts'
 import { openUdp, type UdpAddress, type UdpPort } from '../../shared/net/udp.ts'
 import { serveUnix, type UnixServer } from '../../shared/net/unix.ts'
 import { finishWrites } from '../../shared/sys/background-write.ts'
-import { type Clock, systemClock } from '../../shared/sys/clock.ts'
+import { type Clock, pause, systemClock } from '../../shared/sys/clock.ts'
 import { afterReading } from '../../shared/sys/event-loop.ts'
 import type { DesiredState } from '../config/active-config.ts'
 import { Elections } from '../election/driver/driver.ts'
@@ -61,6 +61,8 @@ const VITALS_EVERY_LOOKS = 5
 const CONVERGED_MS = 2000
 /** Time to send the leave announcement before the process exits. */
 const GOODBYE_MS = 300
+/** Time for members to learn that a service has stopped here, so that its successor does not wait. */
+const RELEASE_MS = 1000
 const MAX_LISTENERS = 256
 
 /** Runs until the signal aborts or the node leaves the cluster. */
@@ -296,7 +298,7 @@ class Agent implements ControlPort {
     this.#elections?.close()
     this.#driver?.input({ kind: 'leave' })
     this.#stage = 'left'
-    await new Promise<void>((resolve) => this.#clock.after(GOODBYE_MS, resolve))
+    await pause(this.#clock, GOODBYE_MS)
     // Deferred, so that the caller gets its reply first.
     this.#clock.after(0, () => void this.close())
   }
@@ -404,7 +406,7 @@ class Agent implements ControlPort {
     this.#links.close()
     // A leader needs its lease until its service has stopped.
     const stopping = this.#reconciler.close()
-    if (stopping !== undefined) await stopping
+    if (stopping !== undefined) await stopping.then(() => pause(this.#clock, RELEASE_MS))
     this.#elections?.close()
     this.#driver?.close()
     await Promise.all([

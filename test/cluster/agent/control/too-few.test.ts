@@ -40,7 +40,7 @@ test('it names the voters and the servers that are needed, and how many of them'
   assert.deepEqual(said(2, 5), [])
   assert.deepEqual(said(1, 3, 3), [])
   assert.deepEqual(said(1, 1), ['too few machines are on: switch on pc-a'])
-  assert.deepEqual(said(2, 3), ['too few machines are on: switch on one of pc-a, pc-b'])
+  assert.deepEqual(said(2, 3, 3), ['too few machines are on: switch on one of pc-a, pc-b'])
   assert.deepEqual(said(4, 5), ['too few machines are on: switch on 2 of pc-a, pc-b, pc-c, pc-d'])
   assert.deepEqual(said(2, 5, 3), [
     'too few machines are on for kubernetes: switch on one of pc-a, pc-b',

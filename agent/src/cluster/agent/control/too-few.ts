@@ -50,8 +50,10 @@ function ofServers(members: readonly MemberView[]): Risk[] {
   })
 }
 
-/** `members` includes those that gossip has forgotten. */
-export const tooFewRisks = (roles: RolesView, members: readonly MemberView[]): Risk[] => [
-  ...ofVoters(roles),
-  ...ofServers(members),
-]
+const machinesOf = ({ what }: Risk): string | undefined => what.split(': ')[1]
+
+/** `members` includes those that gossip has forgotten. The same machines are named once. */
+export function tooFewRisks(roles: RolesView, members: readonly MemberView[]): Risk[] {
+  const all = [...ofVoters(roles), ...ofServers(members)]
+  return all.filter((risk) => all.find((each) => machinesOf(each) === machinesOf(risk)) === risk)
+}
