@@ -130,7 +130,8 @@ class Slurm(Controller):
         ]
         features = {each: read_text(each) for each in ETC.glob("features.d/*")}
         started = [invocation(f"{unit}.service") for unit in UNITS] + controllers_of(view)
-        return view.revision, view.paused, marks, started, features, self.silent_mounts(), SLEPT.exists()
+        role = view.revision, view.paused
+        return role, marks, started, features, self.silent_mounts(), SLEPT.exists()
 
     def silent_mounts(self) -> list[str]:
         mounts = filter(None, (read_text(each).split("\n")[0] for each in ETC.glob("mounts.d/*")))
