@@ -149,14 +149,12 @@ test('a role whose bundle no member has is not begun, and none is stopped for it
   await untilInForce(2)
 })
 
-test('a role that would take the place of a default service is refused', async () => {
+test('above 15 roles, the default services are named in the document and stay on', async () => {
   const on = 'backup: {}, apps: {}, nbgrader: {}, nvidia: {}, netboot: {}'
   write('full.yml', `roles: {${on}}\n`)
-  const { message, hint } = await failed(`config apply HOME/full.yml -C --socket ${agent.socket}`)
-  assert.equal(message, 'at most 15 roles can be on, so this would switch off system')
-  assert.match(hint ?? '', /roles\.NAME\.state off/)
+  assert.match(await config('apply HOME/full.yml -C'), /^\+roles: \{users: \{\}, .*system: \{\}/m)
   write('room.yml', `roles: {${on}, tools: {state: off}}\n`)
-  assert.match(await config('apply HOME/room.yml -C'), /^\+roles/m)
+  assert.match(await config('apply HOME/room.yml -C'), /^\+roles: \{backup/m)
 })
 
 test('a floor that was set is neither lowered nor left out', async () => {

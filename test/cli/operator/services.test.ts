@@ -6,9 +6,9 @@ import { failed, withHome } from '../operator.ts'
 const test = suite('cli/operator/services')
 withHome(test)
 
-test('cluster init refuses more services than can be on, and drops none', async () => {
+test('cluster init refuses more services than can be on by default, and drops none', async () => {
   const { message } = await failed(`cluster init --name other --services ${SERVICES.join()}`)
-  assert.equal(message, 'at most 14 services can be on')
+  assert.equal(message, 'a cluster starts with at most 14 services')
 })
 
 test.run()

@@ -87,7 +87,7 @@ const MISTAKES: readonly [string, string, RegExp][] = [
   ['a date', 'vars: {a: 2026-01-01}', /^1:11 2026-01-01 is a value/],
   ['a number as key', 'vars: {a: {1: 2}}', /^1:12 the key 1 is not/],
   ['a vault', 'vars: {a: !vault x}', /^1:\d+ !vault has no meaning/],
-  ['more roles than one node can coordinate', manyRoles(15), /^16:3 at most 15 roles can be on/],
+  ['more roles than one node can coordinate', manyRoles(31), /^32:3 at most 31 roles can be on/],
   ['two documents', 'vars: {}\n---\nvars: {}', /^3:1 the configuration must be one YAML document/],
   ['a large document', `# ${'x'.repeat(256 * 1024)}`, /^1:1 the document has more than 256 KiB/],
 ]
@@ -108,7 +108,7 @@ for (const [name, text, said] of MISTAKES) {
 
 test('of roles that are switched off there may be many', () => {
   assert.equal(parseDesired(manyRoles(40, ', state: off'), 'it').roles.size, 41)
-  assert.equal(parseDesired(manyRoles(14), 'it').roles.size, 15)
+  assert.equal(parseDesired(manyRoles(30), 'it').roles.size, 31)
 })
 
 test.run()

@@ -37,6 +37,12 @@ test('a document with 14 site roles stays valid, and services take none of their
   assert.deepEqual(rolesOn(text, SERVICES), ['mesh', ...names])
 })
 
+test('services that a document with more than 15 roles does not name stay off', () => {
+  const names = Array.from({ length: 16 }, (_, at) => `site${at}`)
+  const text = `roles:\n${names.map((name) => `  ${name}: {bundle: ${DIGEST}}\n`).join('')}`
+  assert.deepEqual(rolesOn(`${text}  users: {}\n`, SERVICES), ['mesh', ...names, 'users'])
+})
+
 test('a site role called slurm or users keeps its name, its floor and its bundle', () => {
   const builtIn = readBuiltIn(resolve(import.meta.dirname, '../../..'))
   assert.deepEqual([...builtIn.keys()], SERVICES)

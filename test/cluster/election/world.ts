@@ -253,9 +253,11 @@ export class ElectionWorld {
       case 'tell':
         node.told++
         this.#note(node.index, effect.message.type.length)
-        return this.#send(node, effect.to, (to) =>
-          this.input(to, { kind: 'message', from: node.id, message: effect.message }),
-        )
+        return this.#send(node, effect.to, (to) => {
+          for (const message of [effect.message, ...(effect.more ?? [])]) {
+            this.input(to, { kind: 'message', from: node.id, message })
+          }
+        })
       case 'give':
         return this.#send(node, effect.to, (to) => this.#offer(node, to, effect.statement))
       case 'hold': {

@@ -25,7 +25,7 @@ import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../comm
 import { changedRoles } from '../node/own-change.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
 import { refuseWrongSettings, warnOfSettings } from '../role-settings/check.ts'
-import { refuseLosses } from './config-check.ts'
+import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
 
 export interface ConfigFlags extends OperatingFlags, WaitFlags {
@@ -68,7 +68,10 @@ export async function applyConfig(
   const uids = new Uids(view, flags, context)
   // A signed document cannot be completed. The next change takes its removals from the history.
   if (signed !== undefined) uids.check(document)
-  const text = signed === undefined ? uids.recorded(uids.filledIn(document)) : document
+  const text =
+    signed === undefined
+      ? uids.recorded(withServicesNamed(uids.filledIn(document), view))
+      : document
   await refuseLosses(text, view, flags, context)
   await refuseWrongSettings(text, view, flags, context)
   const act = flags.check === true ? checkDocument : applyDocument

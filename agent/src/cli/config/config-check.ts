@@ -7,15 +7,19 @@ import type { AskFlags } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import {
+  countRolesOn,
   type Desired,
   type DesiredRole,
-  MAX_ROLES,
+  OLD_MAX_ROLES,
   parseDesired,
   withServices,
 } from '../../cluster/config/document.ts'
+import { withEntries } from '../../cluster/config/edit.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
+import { MAX_ROLES } from '../../cluster/protocol/election.ts'
 import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
+import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { askMembers } from '../node/members.ts'
@@ -35,7 +39,8 @@ export async function refuseLosses(
   for (const role of roles) refuseLowerFloor(role, view)
   const active = parseDesired(view.documents.at(-1)?.text ?? '', 'the active configuration')
   refuseUserChanges(wanted, active)
-  refuseDisplaced(wanted, active, view.services ?? [])
+  refuseDisplaced(wanted, view)
+  refuseForOlderNodes(wanted, active, view)
   const before = runBy(active)
   const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
     bundle !== undefined && !isOff && !before.includes(bundle)
@@ -70,15 +75,41 @@ function refuseUserChanges(wanted: Desired, active: Desired): void {
   }
 }
 
-/** A default service that the document does not name gives way when too many roles are on. */
-function refuseDisplaced(wanted: Desired, active: Desired, services: readonly string[]): void {
+/**
+ * The default services that the document must name. Above OLD_MAX_ROLES roles an unnamed one is
+ * off, and naming only that one would switch off the next.
+ */
+function servicesToName(wanted: Desired, { documents, services = [] }: ConfigView): string[] {
+  const active = parseDesired(documents.at(-1)?.text ?? '', 'the active configuration')
   const before = withServices(active, services).roles
   const after = withServices(wanted, services).roles
-  const lost = services.filter((name) => before.get(name)?.isOff === false && !after.has(name))
-  if (lost.length === 0) return
-  const message = `at most ${MAX_ROLES} roles can be on, so this would switch off ${lost.join(', ')}`
+  const unnamed = services.filter((name) => before.has(name) && !wanted.roles.has(name))
+  return unnamed.every((name) => after.has(name)) ? [] : unnamed
+}
+
+/** Adds an entry for each default service, if the document's own roles would switch one off. */
+export function withServicesNamed(document: string, view: ConfigView): string {
+  const names = servicesToName(parseDesired(document, 'the document'), view)
+  return withEntries(document, 'roles', new Map(names.map((name) => [name, '{}'])))
+}
+
+/** Only a document that is already signed can fail this. */
+function refuseDisplaced(wanted: Desired, view: ConfigView): void {
+  const entries = servicesToName(wanted, view).map((name) => `${name}: {}`)
+  if (entries.length === 0) return
+  const message = `with more than ${OLD_MAX_ROLES} roles on, the document must name every service`
+  throw new ClusterError('DESIRED', message, { hint: `add under roles: ${entries.join(', ')}` })
+}
+
+/** A cluster that is already above the old limit can still be changed, but gets no more roles. */
+function refuseForOlderNodes(wanted: Desired, active: Desired, view: ConfigView): void {
+  const { services = [], olderNodes = ['this node'] } = view
+  const count = (desired: Desired): number => countRolesOn(withServices(desired, services))
+  if (olderNodes.length === 0 || count(wanted) <= Math.max(OLD_MAX_ROLES, count(active))) return
+  const names = escapeLine(olderNodes.join(', '))
+  const message = `at most ${OLD_MAX_ROLES} roles can be on until every node is known to run a newer release: ${names}`
   throw new ClusterError('DESIRED', message, {
-    hint: 'merge roles of your own, or first run: cluster-os config set roles.NAME.state off',
+    hint: `switch them on and run cluster-os upgrade, or remove them; then ${MAX_ROLES} roles can be on`,
   })
 }
 

@@ -26,7 +26,7 @@ import {
   checkDocument,
   type NewDocument,
 } from './config-apply.ts'
-import { refuseLosses } from './config-check.ts'
+import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
 
 const SOURCE = 'the configuration'
@@ -115,7 +115,8 @@ export async function changeConfig(
     })
   }
   const uids = new Uids(now, flags, context)
-  const document = uids.recorded(given.isEarlier ? given.document : uids.filledIn(given.document))
+  const filled = given.isEarlier ? given.document : uids.filledIn(given.document)
+  const document = uids.recorded(withServicesNamed(filled, now))
   const change = { ...given, document }
   await refuseLosses(document, now, flags, context)
   if (given.isEarlier !== true) await refuseWrongSettings(document, now, flags, context)

@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { defaultServices } from '../../cluster/bundles/builtin.ts'
-import { MAX_ROLES } from '../../cluster/config/document.ts'
+import { OLD_MAX_ROLES } from '../../cluster/config/document.ts'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { sealKey } from '../../cluster/identity/encrypted-key.ts'
 import { type Cluster, isName } from '../../cluster/identity/files/cluster-file.ts'
@@ -135,9 +135,9 @@ export function distributionOf(flags: ClusterFlags): string[] {
 export function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
   if (text === 'all' || text === 'none') return text === 'all' ? defaultServices() : []
   const names = text.split(',')
-  if (new Set(names).size >= MAX_ROLES) {
-    throw new ClusterError('USAGE', `at most ${MAX_ROLES - 1} services can be on`, {
-      hint: 'leave out one that you do not need',
+  if (new Set(names).size >= OLD_MAX_ROLES) {
+    throw new ClusterError('USAGE', `a cluster starts with at most ${OLD_MAX_ROLES - 1} services`, {
+      hint: 'switch the others on afterwards: cluster-os config set roles.NAME.state on',
     })
   }
   const unknown = names.find((name) => !SERVICES.includes(name))

@@ -5,7 +5,7 @@ import type { Plain } from '../../shared/value/plain-json.ts'
 import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { MAX_DOCUMENT_BYTES } from '../protocol/config.ts'
-import { MAX_LEADER_LEASES } from '../protocol/election.ts'
+import { MAX_ROLES } from '../protocol/election.ts'
 import { BUILT_IN, SERVICES } from '../services/builtin-roles.ts'
 import { RELEASED } from '../services/released.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
@@ -48,8 +48,11 @@ export interface Desired {
   readonly initialRoles?: readonly string[]
 }
 
-/** One node must be able to coordinate all roles, and the voters' role needs one of its leases. */
-export const MAX_ROLES = MAX_LEADER_LEASES - 1
+/** The limit of releases whose details have no `maxRoles`. */
+export const OLD_MAX_ROLES = 15
+
+export const countRolesOn = ({ roles }: Desired): number =>
+  [...roles.values()].filter(({ isOff }) => !isOff).length
 
 const builtIn = new Map(BUILT_IN.map(({ name }) => [name, makeRole(name, {})]))
 
@@ -85,14 +88,14 @@ export function parseDesired(text: string, file: string): Desired {
 
 /**
  * Adds the services that the cluster was created with. They are on unless the document names them,
- * as far as its own roles leave room.
+ * as far as its own roles leave room below OLD_MAX_ROLES, so that all releases read it alike.
  */
 export function withServices(written: Desired, services: readonly string[]): Desired {
   let desired = written
   for (const { marker, vars } of [RELEASED.distribution, RELEASED.newDefaults]) {
     if (services.includes(marker)) desired = { ...desired, vars: { ...vars, ...desired.vars } }
   }
-  const room = MAX_ROLES - [...desired.roles.values()].filter(({ isOff }) => !isOff).length
+  const room = Math.max(OLD_MAX_ROLES - countRolesOn(desired), 0)
   const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))
   const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)
   const initialRoles = services.filter((name) => SERVICES.includes(name))

@@ -75,7 +75,7 @@ export class Election {
     this.#tenures = new LeaderLeases(runtime, {
       voterSets: this.voterSets,
       voter: this.#voter,
-      renew: (to, message) => this.#tell(to, message),
+      renew: (to, message, more) => runtime.emit({ kind: 'tell', to, message, more }),
       ask: (to, request) => this.#tell(to, request),
       publish: (mandate) => this.#publish(mandate),
       ended: (role, reason, wasActing) => {

@@ -1,6 +1,11 @@
 // The leases on the roles that this node coordinates. A majority of the voters renews them
 // together, and each expires here before any voter may vote for another node.
-import type { RenewedMessage, RenewMessage, VoteRequestMessage } from '../protocol/election.ts'
+import {
+  MAX_RENEWED_LEASES,
+  type RenewedMessage,
+  type RenewMessage,
+  type VoteRequestMessage,
+} from '../protocol/election.ts'
 import { type NodeId, shortOf } from '../protocol/encoding/node-id.ts'
 import type { ElectionReason } from '../protocol/mandate.ts'
 import { makeStatement, type QuorumCertificateStatement } from '../protocol/statement.ts'
@@ -15,7 +20,8 @@ import type { VoterSets } from './voter-set.ts'
 export interface LeaderLeasesPort {
   readonly voterSets: VoterSets
   readonly voter: Voter
-  renew(to: NodeId, message: RenewMessage): void
+  /** Sends the messages in one datagram. */
+  renew(to: NodeId, message: RenewMessage, more: readonly RenewMessage[]): void
   /** Requests a vote from a voter that took no part in the election. */
   ask(to: NodeId, request: VoteRequestMessage): void
   publish(mandate: QuorumCertificateStatement): void
@@ -32,7 +38,7 @@ interface HeldLease extends Won {
   mandate: QuorumCertificateStatement | undefined
 }
 
-/** A renewal request and its replies. */
+/** A renewal request for up to MAX_RENEWED_LEASES roles, and its replies. */
 interface Round {
   readonly sequence: number
   readonly sentMs: number
@@ -46,6 +52,8 @@ export class LeaderLeases {
   readonly #tenures = new Map<string, HeldLease>()
   /** The requests whose replies can still extend a lease, oldest first. */
   #rounds: readonly Round[] = []
+  /** The newest requests. They were sent together, and cover all roles. */
+  #latest: readonly Round[] = []
   #sequence = 0
 
   constructor(runtime: Runtime, port: LeaderLeasesPort) {
@@ -53,8 +61,8 @@ export class LeaderLeases {
     this.#port = port
   }
 
-  get #round(): Round | undefined {
-    return this.#rounds.at(-1)
+  get #latestTallies(): Tally[] {
+    return this.#latest.flatMap(({ tallies }) => [...tallies.values()])
   }
 
   has(role: string): boolean {
@@ -111,10 +119,10 @@ export class LeaderLeases {
    * oscillators (Mirollo and Strogatz, 1990), and a voter wakes once for all roles.
    */
   heardRenewal(from: NodeId): void {
-    const round = this.#round
+    const [round] = this.#latest
     if (round === undefined || this.#runtime.moment.nowMs - round.sentMs < RENEW_MS / 2) return
     // While replies are late, more requests would only add to the load.
-    const isThrough = [...round.tallies.values()].every((tally) => tally.isEnough)
+    const isThrough = this.#latestTallies.every((tally) => tally.isEnough)
     if (isThrough && this.#port.voterSets.isVoter(from)) this.#renew()
   }
 
@@ -122,40 +130,46 @@ export class LeaderLeases {
     const { timers, moment } = this.#runtime
     if (this.#tenures.size === 0) return timers.cancel('renew')
     timers.set('renew', moment.nowMs + RENEW_MS, () => this.#renew())
-    this.#sequence = (this.#sequence + 1) % 2 ** 16
-    const tallies = new Map(this.roles().map((role) => [role, new Tally()]))
-    const sentMs = moment.nowMs
-    const round = { sequence: this.#sequence, sentMs, tallies, answered: new Set<NodeId>() }
-    this.#rounds = [...this.#rounds.filter((each) => sentMs - each.sentMs < HOLD_MS), round]
-    this.#ask(round, 0)
+    const [roles, sentMs] = [this.roles(), moment.nowMs]
+    const latest: Round[] = []
+    while (roles.length > 0) {
+      this.#sequence = (this.#sequence + 1) % 2 ** 16
+      const tallies = new Map(
+        roles.splice(0, MAX_RENEWED_LEASES).map((role) => [role, new Tally()]),
+      )
+      latest.push({ sequence: this.#sequence, sentMs, tallies, answered: new Set() })
+    }
+    this.#rounds = [...this.#rounds.filter((each) => sentMs - each.sentMs < HOLD_MS), ...latest]
+    this.#latest = latest
+    this.#ask(latest, 0)
   }
 
-  #ask(round: Round, tries: number): void {
-    if (this.#round !== round) return
+  #ask(rounds: readonly Round[], tries: number): void {
+    if (this.#latest !== rounds) return
     const { timers, moment, self } = this.#runtime
     const { voterSets, voter } = this.#port
-    for (const tally of round.tallies.values()) tally.needAll(voterSets.counted)
-    const tenures = [...round.tallies.keys()].flatMap((role) => {
-      const term = this.#tenures.get(role)?.term
-      return term === undefined ? [] : [{ role, term }]
-    })
-    const message = {
-      type: 'renew',
-      sequence: round.sequence,
-      tenures,
-      ...voterSets.named,
-    } as const
+    const tallies = this.#latestTallies
+    for (const tally of tallies) tally.needAll(voterSets.counted)
     const retryMs = AGAIN_AFTER_MS[tries]
     if (retryMs !== undefined) {
-      timers.set('renew again', moment.nowMs + retryMs, () => this.#ask(round, tries + 1))
+      timers.set('renew again', moment.nowMs + retryMs, () => this.#ask(rounds, tries + 1))
     }
-    const voters = new Set([...round.tallies.values()].flatMap((tally) => tally.missing()))
-    for (const id of voters) {
-      if (id !== self && !round.answered.has(id)) this.#port.renew(id, message)
+    const openFor = (id: NodeId): Round[] => rounds.filter(({ answered }) => !answered.has(id))
+    for (const id of new Set(tallies.flatMap((tally) => tally.missing()))) {
+      const [message, ...more] = openFor(id).map((round) => this.#requestOf(round))
+      if (id !== self && message !== undefined) this.#port.renew(id, message, more)
     }
-    if (voterSets.isVoter(self) && !round.answered.has(self)) {
-      this.#count(round, self, voter.renew(self, message))
+    for (const round of voterSets.isVoter(self) ? openFor(self) : []) {
+      this.#count(round, self, voter.renew(self, this.#requestOf(round)))
     }
+  }
+
+  #requestOf({ sequence, tallies }: Round): RenewMessage {
+    const tenures = [...tallies.keys()].flatMap((role) => {
+      const term = this.term(role)
+      return term === undefined ? [] : [{ role, term }]
+    })
+    return { type: 'renew', sequence, tenures, ...this.#port.voterSets.named }
   }
 
   /**
@@ -192,8 +206,8 @@ export class LeaderLeases {
       const lacksVote = highest !== undefined && highest < tenure.term
       if (lacksVote || !tenure.votes.has(from)) this.#askForVote(tenure, from)
     }
-    const haveAll = [...round.tallies.values()].every((tally) => tally.missing().length === 0)
-    if (haveAll && this.#round === round) this.#runtime.timers.cancel('renew again')
+    const haveAll = this.#latestTallies.every((tally) => tally.missing().length === 0)
+    if (haveAll) this.#runtime.timers.cancel('renew again')
   }
 
   #askForVote({ role, term, votes }: HeldLease, from: NodeId): void {

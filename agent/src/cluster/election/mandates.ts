@@ -1,5 +1,6 @@
 // Stores each role's quorum certificate (mandate): the signed votes of the majority that elected
 // its coordinator. Every member verifies them itself.
+import { MAX_LEADER_LEASES } from '../protocol/election.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { voteBytes } from '../protocol/mandate.ts'
 import { isSignedBy, type QuorumCertificateStatement } from '../protocol/statement.ts'
@@ -8,7 +9,7 @@ import type { Runtime } from './runtime.ts'
 import { byShort, type VoterSets } from './voter-set.ts'
 
 /** The limit on certificates that wait for an unknown voter set, one per role and coordinator. */
-const MAX_WAITING = 64
+const MAX_WAITING = 4 * MAX_LEADER_LEASES
 
 export class QuorumCertificates {
   readonly #runtime: Runtime

@@ -2,12 +2,13 @@
 // voters decide who wins.
 
 import type { Suite } from '../protocol/crypto/suite.ts'
+import { MAX_LEADER_LEASES } from '../protocol/election.ts'
 import { keyOf, type NodeId } from '../protocol/encoding/node-id.ts'
 import { UPTIME_STEPS_MS } from './config.ts'
 import type { Peer, Role } from './types.ts'
 
-/** Enough for sixteen roles and a thousand members. */
-const MAX_HASHES = 16_384
+/** Enough for all roles and a thousand members. */
+const MAX_HASHES = 1024 * MAX_LEADER_LEASES
 
 export class Peers {
   readonly #suite: Suite

@@ -120,7 +120,13 @@ export type ElectionEvent =
   | { readonly kind: 'history'; readonly now: string; readonly left: PersistedVotes }
 
 export type Effect =
-  | { readonly kind: 'tell'; readonly to: NodeId; readonly message: ElectionMessage }
+  | {
+      readonly kind: 'tell'
+      readonly to: NodeId
+      readonly message: ElectionMessage
+      /** Further messages for the same datagram. */
+      readonly more?: readonly ElectionMessage[]
+    }
   | { readonly kind: 'give'; readonly to: NodeId; readonly statement: ElectionStatement }
   /** Must be synced to disk before any later effect is performed. */
   | { readonly kind: 'keep'; readonly promises: PersistedVotes }

@@ -28,6 +28,7 @@ import { Traffic } from './state/counters.ts'
 import { LocalHealth } from './state/local-health.ts'
 import { LocalRecord, type SelfOptions } from './state/local-record.ts'
 import { addressOf, type Member, MemberTable } from './state/member-table.ts'
+import { packedMessages } from './state/packing.ts'
 import { Prng } from './state/prng.ts'
 import type { Runtime } from './state/runtime.ts'
 import { StatementStore } from './state/statement-store.ts'
@@ -197,7 +198,8 @@ export class Gossip {
         break
       case 'tell': {
         const member = this.memberTable.get(input.to)
-        if (member !== undefined) this.#runtime.tell(member, [input.message])
+        if (member === undefined) break
+        for (const each of packedMessages(input.message, input.more)) this.#tell(member, each, 0)
         break
       }
       case 'hold':

@@ -2,6 +2,7 @@
 // hysteresis, so that a value near a threshold does not cause repeated broadcasts.
 
 import type { Processor } from '../../shared/sys/machine.ts'
+import { MAX_ROLES } from '../protocol/election.ts'
 import { type Health, MAX_DETAILS_BYTES } from '../protocol/record.ts'
 import { MAX_ENTRIES } from './parse-details.ts'
 import type { Published } from './published.ts'
@@ -98,6 +99,7 @@ function spelled(machine: Machine, most: number): Buffer {
       maintenance: machine.maintenance || undefined,
       wifi: machine.wifi || undefined,
       battery: machine.battery || undefined,
+      maxRoles: MAX_ROLES,
     }),
   )
 }

@@ -33,6 +33,8 @@ export interface Details {
   /** It has no wired link. */
   readonly wifi?: boolean
   readonly battery?: boolean
+  /** How many roles its release supports. Earlier releases, which support 15, omit it. */
+  readonly maxRoles?: number
 }
 
 /** Limits on string length and list size, beyond any real machine's needs. */
@@ -219,6 +221,7 @@ const DETAILS = fields<Details>({
   maintenance: flag,
   wifi: flag,
   battery: flag,
+  maxRoles: count,
 })
 
 function isObject(value: unknown): value is Raw {

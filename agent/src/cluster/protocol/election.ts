@@ -19,10 +19,16 @@ import { statement, type VotersStatement } from './statement.ts'
 
 /**
  * The most roles that one node can coordinate, including the voters role. It determines how many
- * roles can be enabled (cluster/config/document.ts) and how many connections a member accepts from
- * one peer (gate/).
+ * connections a member accepts from one peer (gate/).
  */
-export const MAX_LEADER_LEASES = 16
+export const MAX_LEADER_LEASES = 32
+/** One node must be able to coordinate all roles, and the voters' role needs one of its leases. */
+export const MAX_ROLES = MAX_LEADER_LEASES - 1
+/**
+ * The most leases in one `renew` message. Two such messages fit in one datagram, even with names of
+ * full length, while the terms are below 2^21.
+ */
+export const MAX_RENEWED_LEASES = 16
 
 export interface LeaderLease {
   readonly role: string
@@ -163,7 +169,7 @@ export const ELECTION_MESSAGES: {
       sequence: u16,
       set,
       version: varint,
-      tenures: list(MAX_LEADER_LEASES, struct<LeaderLease>(tenure)),
+      tenures: list(MAX_RENEWED_LEASES, struct<LeaderLease>(tenure)),
     }),
   ],
   renewed: [
@@ -171,7 +177,7 @@ export const ELECTION_MESSAGES: {
     struct<RenewedMessage>({
       type: constant('renewed'),
       sequence: u16,
-      refused: list(MAX_LEADER_LEASES, struct<LeaderLease>(tenure)),
+      refused: list(MAX_RENEWED_LEASES, struct<LeaderLease>(tenure)),
       successor,
     }),
   ],

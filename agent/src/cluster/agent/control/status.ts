@@ -15,6 +15,7 @@ import { aliveMembers, isCutOff, type MemberView } from '../../node/member-view.
 import type { PeerCache } from '../../node/peer-cache.ts'
 import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
 import { type AgentSettings, roleHistoryFolder } from '../../node/settings.ts'
+import { roleLimitWarnings } from '../../placement/role-limit.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
 import type { Counters } from '../../reconciler/counters.ts'
@@ -53,6 +54,7 @@ export interface StatusSources {
   readonly desired: DesiredState
   readonly bundles: Pick<RoleBundles, 'floors' | 'warnings'>
   readonly services: {
+    olderNodes(): readonly string[]
     readonly counters: Counters
     readonly placement: { readonly groups: readonly string[] }
     members(): MemberView[]
@@ -135,8 +137,8 @@ export class Overview {
   }
 
   config(): ConfigView {
-    const { bundles, desired } = this.#parts
-    return { ...desired.view(), floors: bundles.floors }
+    const { bundles, desired, services } = this.#parts
+    return { ...desired.view(), floors: bundles.floors, olderNodes: services.olderNodes() }
   }
 
   metrics(): string {
@@ -220,7 +222,10 @@ export class Overview {
       figuresFailure: figuresFailure(),
       gateFailure: gate.failure,
       configWarning: desired.warning,
-      versionWarnings: versionWarnings(gossip.memberTable.all()),
+      versionWarnings: [
+        ...versionWarnings(gossip.memberTable.all()),
+        ...roleLimitWarnings(desired.effective.desired, this.members()),
+      ],
       roleWarnings: [...bundles.warnings, ...failuresOf(roleHistoryFolder(own), names)],
     })
   }

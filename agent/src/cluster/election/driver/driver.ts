@@ -232,7 +232,7 @@ export class Elections {
       case 'tell':
         // Send nothing until the vote log is written, or a peer could rely on a vote that we lose.
         if (!this.#isKept()) return undefined
-        return tell({ kind: 'tell', to: effect.to, message: effect.message })
+        return tell(effect)
       case 'give': {
         if (!this.#isKept()) return undefined
         const message = { type: 'statements', statements: [effect.statement] } as const

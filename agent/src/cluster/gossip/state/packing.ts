@@ -1,10 +1,21 @@
 // Packs lists of items into datagrams.
-import { LIST_ROOM_BYTES, MAX_STATEMENTS } from '../../protocol/message.ts'
+import {
+  encodeMessages,
+  LIST_ROOM_BYTES,
+  MAX_STATEMENTS,
+  type Message,
+} from '../../protocol/message.ts'
 import type { Statement } from '../../protocol/statement.ts'
 
 /** Stops reading `statements` at the first that does not fit in `maxDatagrams` datagrams. */
 export function packed(statements: Iterable<Statement>, maxDatagrams?: number): Statement[][] {
   return packedBy(statements, ({ bytes }) => bytes.length, MAX_STATEMENTS, maxDatagrams)
+}
+
+/** Packs the messages into as few datagrams as possible. */
+export function packedMessages(first: Message, more: readonly Message[] = []): Message[][] {
+  if (more.length === 0) return [[first]]
+  return packedBy([first, ...more], (message) => encodeMessages([message]).length)
 }
 
 /** How many of the latest datagrams are searched for free space. */

@@ -64,6 +64,8 @@ export type Input =
       readonly kind: 'tell'
       readonly to: NodeId
       readonly message: ElectionMessage | StatementsMessage
+      /** Further messages, for the same datagram if they fit. */
+      readonly more?: readonly ElectionMessage[]
     }
   /** Replicates a validated election statement, replacing those in `instead`. */
   | {
