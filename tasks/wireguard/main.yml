@@ -28,7 +28,7 @@
       ({{ mesh_claims | selectattr('ipv4', 'equalto', mesh_ipv4) | map(attribute='name') | join(', ') }});
       give one of them a cos0_host of its own in the inventory
     quiet: true
-  when: cluster_os_peers is undefined
+  when: not mesh_is_member
 
 # A machine that has all it needs asks no archive. The kernel is tried in a throw-away namespace.
 - name: Find the programs that are missing
@@ -50,8 +50,8 @@
 - import_tasks: key.yml
 
 # The public half, routes that the overlay would hide, whether the unit is new or has lost its
-# interface, and the peers known until now. Where IPv6 was switched off no new interface would come
-# up, so the old one is kept for its IPv4.
+# interface, whether an agent lists the members, and the peers known until now. Where IPv6 was
+# switched off no new interface would come up, so the old one is kept for its IPv4.
 - name: Read the key, routes and unit state
   shell: | # noqa risky-shell-pipe
     set -e
@@ -70,6 +70,7 @@
     else
       test -e /sys/class/net/cos0 || echo 'unit: new'
     fi
+    test ! -e /run/cluster-os/mesh.members || echo 'members: listed'
     cat {{ mesh_folder }}/cos0.conf 2>/dev/null || true
   check_mode: false
   changed_when: false
@@ -81,7 +82,7 @@
     fail_msg: >-
       10.{{ mesh_network }}.0.0/16 overlaps what {{ inventory_hostname }} reaches already
       ({{ mesh_overlaps | to_json }});
-      {{ 'set another cos0_network in the inventory' if cluster_os_peers is undefined
+      {{ 'set another cos0_network in the inventory' if not mesh_is_member
          else 'remove that route, or create the cluster with another network: cluster-os cluster init --ipv4' }}
     quiet: true
 
@@ -96,7 +97,7 @@
 
 # Where check mode did not make the key there is nothing to say about peers yet.
 - name: Configure the peers
-  when: mesh_key.stdout | length > 0
+  when: not mesh_is_listed and mesh_key.stdout | length > 0
   block:
     - name: Check the public key
       assert:
@@ -119,6 +120,17 @@
         mode: '0600'
       register: mesh_peers
       notify: Reload cos0
+
+# Not from the inventory, which is as old as the play: a node may have been revoked since.
+- name: Write the peers of the agent's list
+  command:
+    cmd: "{{ mesh_members }} peers"
+    stdin: "{{ cluster_os_mesh_list | default('') }}"
+  register: mesh_listed_peers
+  check_mode: false
+  changed_when: mesh_listed_peers.stdout | length > 0
+  when: mesh_is_listed
+  notify: Reload cos0
 
 - name: Install cos0-mesh
   copy:
@@ -160,5 +172,5 @@
   check_mode: false
   changed_when: mesh_differences.stdout | length > 0
   failed_when: false
-  when: mesh_peers is not changed
+  when: mesh_peers is not changed and mesh_listed_peers is not changed
   notify: Reload cos0

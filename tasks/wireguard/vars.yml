@@ -3,6 +3,15 @@
 #   cluster_os_peers, cluster_os_node   of `-i cluster`: all members as their records tell them
 #   cluster_os_wireguard_key   of the same: the public half of the key that the host has to have
 #   cluster_os_service_addresses   of the same: by member, the addresses of the roles that it leads
+#   cluster_os_mesh_list   of a preview: the list of members under the new configuration
+#
+# A play that looks up the peers or the service addresses is due again whenever they change. So they
+# are read only for a host whose agent keeps no list: one with `mesh: no`, or of an earlier release.
+mesh_is_member: "{{ cluster_os_node is defined }}"
+mesh_is_listed: "{{ mesh_is_member and 'members: listed' in mesh_found }}"
+mesh_members: >-
+  /usr/lib/cluster-os/mesh-members --port {{ mesh_port }}
+  {{ '--stdin' if cluster_os_mesh_list is defined else '--check' if ansible_check_mode else '--diff' }}
 mesh_services: "{{ cluster_os_service_addresses | default({}) }}"
 mesh_folder: /etc/cluster-os/wireguard
 mesh_ready_key: /run/cluster-os/wireguard.key

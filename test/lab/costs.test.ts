@@ -69,11 +69,11 @@ for (const size of [3, 10]) {
     for (const node of cluster.up) cost.assert('visits', node, [])
   })
 
-  test(`${size} nodes: one more is one play of the mesh, and no visit`, async () => {
+  test(`${size} nodes: one more starts no play and no visit on a worker`, async () => {
     const old = await workers()
     const cost = await costOf(cluster, () => grow(size + 1))
     for (const node of old) {
-      cost.assert('plays', node, ['mesh'])
+      cost.assert('plays', node, [])
       cost.assert('visits', node, [])
     }
   })
@@ -99,7 +99,7 @@ for (const size of [3, 10]) {
       await cluster.ready('slurm', (service) => service.leader !== leader.name)
     })
     for (const node of await workers()) {
-      const plays = cost.roles('plays', node).filter((role) => !/mesh|accounting/.test(role))
+      const plays = cost.roles('plays', node).filter((role) => role !== 'accounting')
       assert.match(plays.join(), /^slurm(,slurm)?$/, JSON.stringify(cost.counts))
     }
     const successor = await cluster.leaderOf('slurm')

@@ -28,7 +28,7 @@ export function driftsOf(nodes: number, word: string): readonly Drift[] {
       change: 'rm /etc/cluster-os/wireguard/cos0.conf',
       isMended: 'test -e /etc/cluster-os/wireguard/cos0.conf',
       words: 'Write the peers',
-      shown: 'diff',
+      shown: 'message',
     },
     {
       what: 'a unit that is stopped',

@@ -8,7 +8,7 @@ import { FIREWALL_TABLE } from '../../cluster/gate/firewall.ts'
 import type { MemberView } from '../../cluster/node/member-view.ts'
 import { readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
 import { MESH } from '../../cluster/services/builtin-roles.ts'
-import { meshUnit } from '../../cluster/services/mesh/mesh.ts'
+import { hasMeshUnit } from '../../cluster/services/mesh/mesh.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
 import { fileStamp, readTextIfThere } from '../../shared/sys/files.ts'
@@ -44,7 +44,7 @@ export async function silentTunnels(
   const state = readTextIfThere(FLAGS)
   if ((Number(state ?? 0) & IFF_UP) === 0) {
     if (told !== undefined) return [broken(state === undefined ? 'gone' : 'down')]
-    if (meshUnit(readSettings(SETTINGS_FILE)) === undefined) return []
+    if (!hasMeshUnit(readSettings(SETTINGS_FILE))) return []
     return neverUp(await askOnce<Status>({ ask: 'status' }, flags, context), nowMs)
   }
   if (nowMs - (told?.modifiedMs ?? 0) < SETTLING_MS) return []

@@ -17,7 +17,6 @@ import type { ElectionEvent } from '../election/types.ts'
 import { ipv4Owners } from '../gate/members.ts'
 import type { TrustStore } from '../identity/trust/trust-store.ts'
 import type { Published } from '../node/published.ts'
-import type { RetryLoop } from '../node/retry-loop.ts'
 import { type AgentSettings, roleHistoryFolder } from '../node/settings.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
 import type { AdmissionStatement } from '../protocol/statement.ts'
@@ -28,6 +27,7 @@ import {
   type RoleWork,
   removalWork,
   roleWorks,
+  type Work,
 } from '../reconciler/assignment.ts'
 import { answerSecrets, RoleSecrets, revokedName } from '../reconciler/role-secrets.ts'
 import { answerApplyRequests, SYSTEMD_UNITS } from '../reconciler/scheduler/apply-handler.ts'
@@ -37,7 +37,14 @@ import { SystemdRoles } from '../reconciler/scheduler/units.ts'
 import type { Preview } from '../rollout/preview.ts'
 import { MESH } from '../services/builtin-roles.ts'
 import { cutByUnit, RevokedTunnels } from '../services/mesh/drop-revoked.ts'
-import { DISCOVERY_MS, makeMesh, meshUnit, writeTunnelKey } from '../services/mesh/mesh.ts'
+import {
+  DISCOVERY_MS,
+  hasMeshUnit,
+  Mesh,
+  type MeshUnits,
+  meshUnits,
+  writeTunnelKey,
+} from '../services/mesh/mesh.ts'
 import { type BlobSource, makeRoleBundles } from './config-setup.ts'
 import type { Network } from './gate-setup.ts'
 import { Services } from './services-setup.ts'
@@ -73,7 +80,7 @@ export class Reconciler {
   readonly #desired: DesiredState
   readonly #works: () => readonly RoleWork[]
   readonly #able: () => Capabilities
-  readonly #mesh: RetryLoop
+  readonly #mesh: Mesh
   readonly #revokedTunnels: RevokedTunnels
   readonly #watches: Watches
   readonly #clock: Clock
@@ -88,7 +95,7 @@ export class Reconciler {
       log,
       onReady: () => this.#rolesChanged(),
     })
-    const run = meshUnit(settings)
+    const units = hasMeshUnit(settings) ? meshUnits() : undefined
     writeTunnelKey(settings)
     const mode = (): 'on' | 'paused' | 'off' => {
       const work = this.#works().find(({ role }) => role === MESH)
@@ -96,12 +103,12 @@ export class Reconciler {
       return work.pausedUntilMs === undefined ? 'on' : 'paused'
     }
     const isRevoked = (id: NodeId): boolean => trustStore.standing(id) === 'revoked'
-    const cut = run === undefined ? () => Promise.resolve() : cutByUnit
+    const cut = units === undefined ? () => Promise.resolve() : cutByUnit
     this.#revokedTunnels = new RevokedTunnels({ gossip, isRevoked, cut, log })
     const known = [...trustStore.statements()].flatMap(({ kind, body }) =>
       kind === 'certificate' ? [body.nodeId] : [],
     )
-    this.#mesh = makeMesh({
+    this.#mesh = new Mesh({
       clock,
       gossip,
       ipv4Owners: () => ipv4Owners(gossip, trustStore, network.network),
@@ -109,13 +116,13 @@ export class Reconciler {
       mode,
       isRevoked,
       known,
-      run: run && (() => this.#playMesh(run)),
-      more: () => this.services.meshInputs(),
+      units: units && this.#counted(units),
+      inputs: () => this.services.meshInputs(),
     })
-    const builtIn = run === undefined ? undefined : readBuiltIn()
+    const builtIn = units === undefined ? undefined : readBuiltIn()
     const ready = (role: DesiredRole): InstalledRole | undefined =>
       role.bundle === undefined ? builtIn?.get(role.name) : this.bundles.ready(role)
-    const able = (): Capabilities => ({ ready, isMeshed: run !== undefined, nowMs: clock.wall() })
+    const able = (): Capabilities => ({ ready, isMeshed: units !== undefined, nowMs: clock.wall() })
     this.#able = able
     this.#works = () => roleWorks(desired.effective, able())
     const secrets = new RoleSecrets(join(settings.state, 'secrets'), () => revokedIn(trustStore))
@@ -125,7 +132,7 @@ export class Reconciler {
     answerApplyRequests(port.gate.calls, {
       ...SYSTEMD_UNITS,
       secrets,
-      work: (role) => this.coordinating.work(role),
+      work: (role) => this.#workOfVisit(role),
       isReady: (work) => this.services.isReady(work),
       receipt: (role) => this.services.work.receipts.of(role),
       counters: this.services.counters,
@@ -136,9 +143,19 @@ export class Reconciler {
     this.#clock = clock
   }
 
-  #playMesh(run: () => Promise<boolean>): Promise<boolean> {
-    this.services.counters.add('units', { role: MESH, kind: 'play' })
-    return run().finally(() => this.services.changed())
+  #counted({ save, run }: MeshUnits): MeshUnits {
+    return {
+      save,
+      run: (kind) => {
+        this.services.counters.add('units', { role: MESH, kind })
+        return run(kind).finally(() => this.services.changed())
+      },
+    }
+  }
+
+  #workOfVisit(role: string): Work | undefined {
+    if (role === MESH) this.#mesh.visited()
+    return this.coordinating.work(role)
   }
 
   #makeServices(port: ReconcilerPort, secrets: RoleSecrets, able: () => Capabilities): Services {
@@ -158,7 +175,7 @@ export class Reconciler {
       },
       onChange: () => {
         this.coordinating.inputsChanged()
-        this.#mesh.lookIfChanged()
+        this.#mesh.look()
       },
     })
   }
@@ -216,6 +233,7 @@ export class Reconciler {
       this.#mesh.look()
     })
     this.trustStoreChanged()
+    this.#mesh.look()
     this.bundles.look()
   }
 
@@ -224,10 +242,13 @@ export class Reconciler {
    * which decides who gets a mesh address.
    */
   trustStoreChanged(statements: readonly AdmissionStatement[] = []): void {
-    if (statements.some(({ kind }) => kind === 'revocation')) this.#revokedTunnels.look()
     this.#desired.look()
     this.services.changed()
-    this.#mesh.look()
+    if (statements.some(({ kind }) => kind === 'revocation')) {
+      // The list first, or a play under way could restore the tunnel.
+      this.#mesh.look()
+      this.#revokedTunnels.look()
+    }
     this.#clearWatches()
   }
 
@@ -253,7 +274,7 @@ export class Reconciler {
     const work = this.#works().find((each) => each.role === role)
     if (work !== undefined) this.services.work.receipts.of(role).mark('drift')
     // Repair the mesh locally: without tunnels, no coordinator can reach this node.
-    if (role === MESH) this.#mesh.again()
+    if (role === MESH) this.#mesh.drifted()
     // A role with `scope: node` is also repaired while it has no coordinator.
     if (work !== undefined && hasReceipts(work) && (work.scope !== 'node' || role === MESH))
       return true

@@ -35,8 +35,10 @@ import { Removals, removeByUnit } from '../rollout/removal.ts'
 import { roundInputs } from '../rollout/round-inputs.ts'
 import * as summary from '../rollout/summary.ts'
 import { SHARED_FOLDER } from '../services/builtin-roles.ts'
+import type { MeshInputs } from '../services/mesh/mesh.ts'
 import { Sleep } from '../sleep/sleep.ts'
 import { LocalWork } from './local-work.ts'
+import { meshInputs, withList } from './mesh-inputs.ts'
 import { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
@@ -261,7 +263,8 @@ export class Services {
     const choices = this.#directory.predictChoices(this.placement.members, desired.groups)
     const next = { desired, works, choices }
     const port = { able, applied: this.progress.roles(), inputs: this.#inputs }
-    return previewOf(this.#view(), this.#view(next, this.#place(next)), port)
+    const view = this.#view(next, this.#place(next))
+    return withList(previewOf(this.#view(), view, port), this.meshInputs(view))
   }
 
   /** Whether the role is ready on this node. */
@@ -274,12 +277,8 @@ export class Services {
     return this.overload.isOnProbation(work.role) ? undefined : roundInputs(work, this.#view())
   }
 
-  /** What the mesh takes from services: their addresses, names and ports. */
-  meshInputs(): unknown {
-    const led = this.placement.members.flatMap(({ id, serviceAddresses: own }) =>
-      own ? [[id, own]] : [],
-    )
-    return [led, inputs.meshData(this.#view())]
+  meshInputs(view = this.#view()): MeshInputs {
+    return meshInputs(view, this.sleep.sleepers.forgotten(view.placement.members))
   }
 
   removal(role: string): RoleWork | undefined {

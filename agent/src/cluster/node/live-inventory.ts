@@ -14,7 +14,7 @@ import { isHostname } from '../protocol/encoding/text.ts'
 export const AGENT_SOCKET = '/run/cluster-os/agent.sock'
 
 /** The member fields that the inventory uses. They are untrusted until validated. */
-interface LiveMember {
+export interface LiveMember {
   readonly id: string
   readonly state: string
   readonly hostname: string
@@ -156,8 +156,15 @@ function addMember(draft: Draft, member: LiveMember, name: string, at: Position)
   }
 }
 
+interface Peer {
+  readonly node: string
+  readonly key: string
+  readonly hosts: readonly string[]
+  readonly addresses: readonly string[]
+}
+
 /** The WireGuard peers. Includes dead members, because they may return. */
-function peersOf(members: readonly LiveMember[]): unknown[] {
+export function peersOf(members: readonly LiveMember[]): Peer[] {
   return members
     .filter(({ state }) => PEERS.includes(state))
     .flatMap((member) => {

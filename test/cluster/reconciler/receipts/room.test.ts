@@ -21,7 +21,7 @@ for (const size of [3, 10, 300]) {
     const room = await converged(size, Number(process.env['SEED'] ?? 7))
     const after = (change: () => unknown) => room.after(change, 60, 15)
     assert.deepEqual(await after(() => room.users.push('ann')), onAll(room, 'users'))
-    const joined = [...onAll(room, 'mesh'), `${LEADER} slurm`, ...ROLES.map((r) => `n${size} ${r}`)]
+    const joined = [`${LEADER} slurm`, ...ROLES.map((r) => `n${size} ${r}`)]
     assert.deepEqual(await after(() => room.join()), joined.toSorted())
     assert.deepEqual([await after(() => room.loseLeases()), room.rounds], [[], 0])
     for (const state of ['dead', 'alive'] as const) {

@@ -18,7 +18,7 @@ import { handClock } from '../../manual-clock.ts'
 export const LEADER = 'n0'
 const STEP_MS = 500
 const READS: Record<string, (id: string) => string[]> = {
-  mesh: () => ['cluster_os_peers'],
+  mesh: () => [],
   users: () => ['cluster_os_users'],
   shared: () => [],
   slurm: (id) => ['cluster_os_leader_ready', ...(id === LEADER ? ['cluster_os_groups'] : [])],

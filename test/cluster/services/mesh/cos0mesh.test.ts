@@ -34,6 +34,7 @@ program(
   readFileSync(SOURCE, 'utf8')
     .replace('/etc/cluster-os/wireguard', folder)
     .replace('/run/cos0.endpoints', at('told'))
+    .replace('/run/cos0.lock', at('lock'))
     .replace('/run/cos0.stepped', at('stepped'))
     .replaceAll('/sys/class/net', at('net')),
 )

@@ -1,9 +1,9 @@
-// Goal: the tunnels follow the members, and nothing is done while those stay the same. Method: the
-// part that starts the unit, with made-up members, a clock that is moved by hand and a unit that is
-// a function.
+// Goal: the tunnels follow the members without a play, and nothing is done while those stay the
+// same. Method: the part that starts the units, with made-up members, a clock that is moved by hand
+// and units that are a function.
 import assert from 'node:assert/strict'
 import type { Gossip } from '../../../../agent/src/cluster/gossip/core.ts'
-import { makeMesh } from '../../../../agent/src/cluster/services/mesh/mesh.ts'
+import { Mesh } from '../../../../agent/src/cluster/services/mesh/mesh.ts'
 import { suite } from '../../../harness.ts'
 import { handClock } from '../../manual-clock.ts'
 
@@ -11,25 +11,29 @@ const test = suite('cluster/services/mesh/mesh')
 
 const OWN = { nodeId: 'self', overlayIpv4: '10.77.0.9' }
 
-function bench(isGood = () => true, known: readonly string[] = []) {
+function bench(isGood = (_kind: string) => true, known: readonly string[] = []) {
   const members = new Map<string, object>()
   const clock = handClock()
   let mode: 'on' | 'paused' | 'off' = 'on'
   const revoked = new Set<string>()
+  /** When mesh-members ran, or a play failed before it. */
   const runs: number[] = []
+  const kinds: string[] = []
   const logged: string[] = []
-  const memberTable = {
-    get: (id: string) => members.get(id),
-    all: () =>
-      [...members].map(([id, change]) => ({
-        id,
-        agreed: 'good',
-        record: { body: { status: 'here', addresses: [], ...change } },
-      })),
-  }
+  const node = { settings: '', saved: undefined as string | undefined, canSave: true }
   /** Whose address is whose, where a test says so. */
   const owners = new Map<string, string>()
-  const mesh = makeMesh({
+  const memberTable = {
+    get: (id: string) => members.get(id),
+    all: () => [...members.keys()].map((id) => ({ id })),
+  }
+  const save = (list: string): boolean => Object.assign(node, { saved: list }).canSave
+  const run = async (kind: string): Promise<boolean> => {
+    kinds.push(kind)
+    if (kind === 'members' || !isGood(kind)) runs.push(clock.now())
+    return isGood(kind)
+  }
+  const mesh = new Mesh({
     clock,
     ipv4Owners: () => owners,
     gossip: { memberTable, record: { body: OWN } } as unknown as Gossip,
@@ -37,10 +41,8 @@ function bench(isGood = () => true, known: readonly string[] = []) {
     mode: () => mode,
     isRevoked: (id) => revoked.has(id),
     known,
-    run: async () => {
-      runs.push(clock.now())
-      return isGood()
-    },
+    units: { save, run },
+    inputs: () => ({ list: JSON.stringify([...members]), settings: node.settings }),
   })
   const change = (id: string, body: object): void => {
     members.set(id, body)
@@ -54,8 +56,75 @@ function bench(isGood = () => true, known: readonly string[] = []) {
     members.delete(id)
     mesh.look()
   }
-  return { change, owners, setMode, revoke, pass: clock.pass, runs, logged, mesh }
+  /** The units that a change starts. */
+  const after = async (action: () => unknown): Promise<string[]> => {
+    action()
+    mesh.look()
+    await clock.pass(5000)
+    return kinds.splice(0)
+  }
+  return { change, owners, setMode, revoke, pass: clock.pass, runs, logged, mesh, node, after }
 }
+
+const PLAY = ['play', 'members']
+
+test('an agent plays once; a join, a new address and a revocation start only the program', async () => {
+  const { change, revoke, after } = bench()
+  assert.deepEqual(await after(() => change('a', {})), PLAY)
+  assert.deepEqual(await after(() => change('b', {})), ['members'])
+  assert.deepEqual(await after(() => change('a', { address: 'another' })), ['members'])
+  assert.deepEqual(await after(() => revoke('b')), ['members'])
+  assert.deepEqual(await after(() => undefined), [])
+})
+
+test('new settings, drift and a failure of the program each start the play', async () => {
+  let failures = 0
+  const { change, after, node, mesh, logged } = bench((kind) => kind === 'play' || failures-- <= 0)
+  await after(() => change('a', {}))
+  assert.deepEqual(await after(() => Object.assign(node, { settings: 'a port' })), PLAY)
+  assert.deepEqual(await after(() => mesh.drifted()), PLAY)
+  failures = 1
+  assert.deepEqual(await after(() => change('b', {})), ['members', ...PLAY])
+  assert.match(logged.join(), /cannot apply the members/)
+  assert.deepEqual(await after(() => change('c', {})), ['members'])
+})
+
+test('the program runs neither before a play has succeeded nor without its list', async () => {
+  let isGood = false
+  const { change, after, node } = bench(() => isGood)
+  assert.deepEqual(await after(() => change('a', {})), ['play'])
+  isGood = true
+  assert.deepEqual(await after(() => change('b', {})), PLAY)
+  node.canSave = false
+  assert.deepEqual(await after(() => change('c', {})), ['play'])
+})
+
+test('a list that comes back is applied again, as a play may have read the one between', async () => {
+  const { change, after } = bench()
+  await after(() => change('a', {}))
+  change('a', { leads: 'slurm' })
+  assert.deepEqual(await after(() => change('a', {})), ['members'])
+})
+
+test('a starting agent writes no list of the members heard so far, except for a visit', () => {
+  const { change, node, mesh } = bench(() => true, ['a', 'b', 'c'])
+  change('a', {})
+  assert.equal(node.saved, undefined)
+  mesh.visited()
+  change('b', {})
+  assert.match(String(node.saved), /"a".*"b"/)
+})
+
+test('a pause keeps the list up to date, and a revocation then applies no new settings', async () => {
+  const { change, setMode, revoke, after, node } = bench()
+  await after(() => change('a', {}))
+  setMode('paused')
+  node.settings = 'a port'
+  assert.deepEqual(await after(() => change('b', {})), [])
+  assert.match(String(node.saved), /"b"/)
+  assert.deepEqual(await after(() => revoke('a')), ['members'])
+  assert.deepEqual(await after(() => setMode('on')), PLAY)
+})
 
 test('changes that come together are taken together', async () => {
   const { change, pass, runs } = bench()
@@ -63,25 +132,6 @@ test('changes that come together are taken together', async () => {
   change('b', {})
   await pass(5000)
   assert.deepEqual(runs, [500])
-})
-
-test('what changes nothing about tunnels starts nothing', async () => {
-  const { change, pass, runs } = bench()
-  change('a', { hostname: 'one' })
-  await pass(5000)
-  change('a', { hostname: 'another' })
-  await pass(5000)
-  assert.equal(runs.length, 1)
-})
-
-test('tunnels follow all addresses to which they may go', async () => {
-  const { change, pass, runs } = bench()
-  const addresses = ['10.0.0.1', '10.1.0.1'].map((host) => ({ family: 4, host, port: 4665 }))
-  for (const count of [1, 2, 2]) {
-    change('a', { addresses: addresses.slice(0, count) })
-    await pass(5000)
-  }
-  assert.equal(runs.length, 2)
 })
 
 test('no tunnels are made while an older member has the address of this one', async () => {
@@ -94,19 +144,6 @@ test('no tunnels are made while an older member has the address of this one', as
   mesh.look()
   await pass(5000)
   assert.deepEqual(runs, [5500])
-})
-
-test('tunnels follow the addresses that members have, and not those that they claim', async () => {
-  const { change, owners, pass, runs, mesh } = bench()
-  change('a', {})
-  await pass(5000)
-  change('a', { overlayIpv4: '10.77.0.1' })
-  await pass(5000)
-  assert.equal(runs.length, 1)
-  owners.set('10.77.0.1', 'a')
-  mesh.look()
-  await pass(5000)
-  assert.equal(runs.length, 2)
 })
 
 test('after a start nobody loses tunnels who has not been heard yet, until it is gone', async () => {
@@ -141,7 +178,7 @@ test('tunnels of a mesh that is paused stay as they are until it is no more', as
   const { change, setMode, pass, runs, mesh } = bench()
   setMode('paused')
   change('a', {})
-  mesh.again()
+  mesh.drifted()
   await pass(5000)
   assert.deepEqual(runs, [])
   setMode('on')

@@ -1,5 +1,5 @@
-// Removes a revoked node's tunnel at once. The mesh playbook removes it permanently, but can be
-// slow on a busy machine.
+// Removes a revoked node's tunnel at once. mesh-members removes it permanently, but may have to
+// wait for a play.
 
 import { runProgram } from '../../../shared/sys/process.ts'
 import type { Gossip } from '../../gossip/core.ts'

@@ -1,6 +1,6 @@
-// Maintains the mesh without a coordinator. When members, their keys or their addresses change,
-// playbooks/mesh.yml runs on this node, in a unit because the agent may not configure the network.
-import { createHash } from 'node:crypto'
+// Maintains the mesh without a coordinator. playbooks/mesh.yml sets it up, and
+// agent/package/mesh-members follows the members. Both run in units, because the agent may not
+// configure the network.
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../../shared/sys/clock.ts'
 import { fileKind, writeAtomic } from '../../../shared/sys/files.ts'
@@ -8,11 +8,26 @@ import { runProgram } from '../../../shared/sys/process.ts'
 import type { Gossip } from '../../gossip/core.ts'
 import { deriveKey } from '../../identity/derive.ts'
 import { Store } from '../../identity/files/node-store.ts'
-import { AGENT_SOCKET, tunnelHosts } from '../../node/live-inventory.ts'
+import { AGENT_SOCKET } from '../../node/live-inventory.ts'
 import { RetryLoop } from '../../node/retry-loop.ts'
 import type { AgentSettings } from '../../node/settings.ts'
-import { addressKey } from '../../protocol/encoding/address.ts'
+import { newUnitName, QUIET, rootUnit } from '../../node/transient-unit.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import { LIST_FILE, ListFile } from './member-list.ts'
+
+export interface MeshInputs {
+  /** For mesh-members. */
+  readonly list: string
+  /** Changes with the inputs of the playbook: this node's key, addresses and ports. */
+  readonly settings: string
+}
+
+export interface MeshUnits {
+  /** Stores the list of members for both programs; false if that failed. */
+  readonly save: (list: string) => boolean
+  /** Runs the playbook or mesh-members to its end; false if it failed. */
+  readonly run: (kind: 'play' | 'members') => Promise<boolean>
+}
 
 export interface MeshPort {
   readonly clock: Clock
@@ -28,10 +43,9 @@ export interface MeshPort {
   readonly isRevoked: (id: NodeId) => boolean
   /** Members known before this start. They keep their tunnels while gossip rediscovers them. */
   readonly known: readonly NodeId[]
-  /** Runs the playbook to its end; false when it failed. Undefined where there is no such unit. */
-  readonly run: (() => Promise<boolean>) | undefined
-  /** What else the playbook is given: the addresses and names of services. */
-  readonly more?: () => unknown
+  /** Undefined where this node does not build its own tunnels. */
+  readonly units: MeshUnits | undefined
+  readonly inputs: () => MeshInputs
 }
 
 const DEBOUNCE_MS = 500
@@ -41,52 +55,111 @@ const RETRY_MS = 60_000
 /** A member not seen this long after startup counts as gone, so the mesh is checked again then. */
 export const DISCOVERY_MS = 10_000
 
-export function makeMesh(port: MeshPort): RetryLoop {
-  const { clock, gossip, ipv4Owners, log, mode, isRevoked, known, run } = port
-  const startMs = clock.now()
-  const areDiscovered = (): boolean =>
-    clock.now() - startMs >= DISCOVERY_MS ||
-    known.every((id) => gossip.memberTable.get(id) !== undefined || isRevoked(id))
+export class Mesh {
+  readonly #port: MeshPort
+  readonly #loop: RetryLoop
+  readonly #startMs: number
+  /** Nodes that may have a tunnel here. At startup, any may have been revoked meanwhile. */
+  readonly #peers: Set<NodeId>
   /**
-   * Nodes that may have a tunnel here. At startup, any may have been revoked since the last run.
+   * The settings of the last play, while nothing has failed or drifted since. An agent starts
+   * without, so after an upgrade the new playbook has succeeded before mesh-members runs.
    */
-  const peers = new Set(known)
-  const wanted = (): string | undefined => {
-    const now = run === undefined ? 'off' : mode()
-    if (now === 'off' || !areDiscovered()) return undefined
+  #played: string | undefined
+  #list: string | undefined
+  /** Counts the lists. A play may have applied one that was soon replaced by the one before. */
+  #lists = 0
+
+  constructor(port: MeshPort) {
+    this.#port = port
+    this.#startMs = port.clock.now()
+    this.#peers = new Set(port.known)
+    this.#loop = new RetryLoop({
+      clock: port.clock,
+      wanted: () => this.#wanted(),
+      run: () => this.#run(),
+      onFailure: () => port.log('mesh: could not be set up; see journalctl -u cluster-os-mesh'),
+      togetherMs: DEBOUNCE_MS,
+      retryMs: RETRY_MS,
+      maxRetryMs: RETRY_MS,
+    })
+  }
+
+  get isBusy(): boolean {
+    return this.#loop.isBusy
+  }
+
+  /** Call when the inputs may have changed. A play that is under way gets the new list too. */
+  look(): void {
+    // A play of the previous agent may still run, and would drop the members not heard yet.
+    if (this.#list !== undefined || this.#areDiscovered()) this.#save()
+    this.#loop.lookIfChanged()
+  }
+
+  /** Call before a coordinator's play, which needs the members that the two have agreed on. */
+  visited(): void {
+    this.#save()
+    this.#loop.lookIfChanged()
+  }
+
+  drifted(): void {
+    this.#played = undefined
+    this.#loop.again()
+  }
+
+  close(): void {
+    this.#loop.close()
+  }
+
+  #save(): boolean {
+    const { units, inputs } = this.#port
+    if (units === undefined) return false
+    const { list } = inputs()
+    if (list !== this.#list) this.#lists++
+    this.#list = list
+    return units.save(list)
+  }
+
+  #areDiscovered(): boolean {
+    const { clock, gossip, isRevoked, known } = this.#port
+    if (clock.now() - this.#startMs >= DISCOVERY_MS) return true
+    return known.every((id) => gossip.memberTable.get(id) !== undefined || isRevoked(id))
+  }
+
+  #wanted(): string | undefined {
+    const { gossip, ipv4Owners, mode, isRevoked, units, inputs } = this.#port
+    const now = units === undefined ? 'off' : mode()
+    if (now === 'off' || !this.#areDiscovered()) return undefined
     const { nodeId, overlayIpv4 = '' } = gossip.record.body
-    const owners = ipv4Owners()
     // An older member owns this node's address; this node claims another within seconds.
-    if ((owners.get(overlayIpv4) ?? nodeId) !== nodeId) return undefined
-    if (now === 'on') peers.clear()
+    if ((ipv4Owners().get(overlayIpv4) ?? nodeId) !== nodeId) return undefined
+    if (now === 'on') this.#peers.clear()
     // Also while paused, because the run after a revocation creates tunnels to all other members.
-    for (const { id } of gossip.memberTable.all()) peers.add(id)
-    if (now === 'on') return `${tunnelsOf(gossip, owners)} ${JSON.stringify(port.more?.())}`
-    const revoked = [...peers].filter(isRevoked)
+    for (const { id } of gossip.memberTable.all()) this.#peers.add(id)
+    if (now === 'on') return `${this.#lists} ${inputs().settings}`
+    const revoked = [...this.#peers].filter(isRevoked)
     return revoked.length === 0 ? undefined : `without ${revoked.join(' ')}`
   }
-  return new RetryLoop({
-    clock,
-    wanted,
-    run: run ?? (() => Promise.resolve(false)),
-    onFailure: () => log('mesh: could not be set up; see journalctl -u cluster-os-mesh'),
-    togetherMs: DEBOUNCE_MS,
-    retryMs: RETRY_MS,
-    maxRetryMs: RETRY_MS,
-  })
-}
 
-/** A digest of the member data that the playbook uses. */
-function tunnelsOf(gossip: Gossip, ipv4Owners: ReadonlyMap<string, NodeId>): string {
-  const rows = [...gossip.memberTable.all()].map(({ id, agreed, record }) => {
-    const { status, wireguardKey, overlayIpv4 = '', addresses } = record.body
-    const isOut = status !== 'here' || agreed === 'quarantined'
-    const key = Buffer.from(wireguardKey ?? []).toString('hex')
-    const hosts = tunnelHosts(addresses.map(addressKey))
-    const ipv4 = ipv4Owners.get(overlayIpv4) === id ? overlayIpv4 : ''
-    return isOut ? '' : [id, key, ipv4, ...hosts].join(' ')
-  })
-  return createHash('sha256').update(rows.toSorted().join('\n')).digest('hex')
+  async #run(): Promise<boolean> {
+    const { units, inputs, mode, log } = this.#port
+    if (units === undefined) return false
+    const follow = async (): Promise<boolean> =>
+      this.#save() && (await units.run('members').catch(() => false))
+    const { settings } = inputs()
+    // A pause holds back new settings also when a node is revoked.
+    if (this.#played === settings || (this.#played !== undefined && mode() === 'paused')) {
+      if (await follow()) return true
+      log('mesh: cannot apply the members, running the playbook; see journalctl -t mesh-members')
+    }
+    // Set before the play, so that drift during it causes another.
+    this.#played = settings
+    this.#save()
+    // Starting the unit may only join a play of the previous agent, which has read another list.
+    const isGood = (await units.run('play').catch(() => false)) && (await follow())
+    if (!isGood) this.#played = undefined
+    return isGood
+  }
 }
 
 /**
@@ -112,12 +185,27 @@ const UNIT = 'cluster-os-mesh.service'
 /** Packages may have to be installed. */
 const LIMIT_MS = 900_000
 
-/** Runs the mesh's systemd unit; undefined if it is not installed or the settings disable it. */
-export function meshUnit({ mesh }: Pick<AgentSettings, 'mesh'>): MeshPort['run'] {
+const PROGRAM = '/usr/lib/cluster-os/mesh-members'
+/** It takes well under a second, but may wait for the lock on a busy machine. */
+const PROGRAM_LIMIT_S = 120
+
+/** Whether the mesh's unit is installed, and the settings leave it on. */
+export function hasMeshUnit({ mesh }: Pick<AgentSettings, 'mesh'>): boolean {
   const isThere = fileKind(`/usr/lib/systemd/system/${UNIT}`) === 'file'
-  if (!mesh || !isThere || fileKind('/run/systemd/system') !== 'folder') return undefined
-  return async () => {
-    const { code } = await runProgram(['systemctl', 'start', UNIT], { timeoutMs: LIMIT_MS })
-    return code === 0
+  return mesh && isThere && fileKind('/run/systemd/system') === 'folder'
+}
+
+export function meshUnits(): MeshUnits {
+  const file = new ListFile(LIST_FILE)
+  const flags = [...QUIET, `--property=RuntimeMaxSec=${PROGRAM_LIMIT_S}`]
+  return {
+    save: (list) => file.save(list),
+    run: async (kind) => {
+      const argv: [string, ...string[]] =
+        kind === 'play'
+          ? ['systemctl', 'start', UNIT]
+          : rootUnit(newUnitName('cluster-os-members'), flags, [PROGRAM])
+      return (await runProgram(argv, { timeoutMs: LIMIT_MS })).code === 0
+    },
   }
 }
