@@ -58,7 +58,7 @@ type Own =
   | 'units'
   | 'self'
   | 'onUnpaused'
-  | 'looks'
+  | 'dryRunUnits'
   | 'secrecy'
   | 'services'
   | 'members'
@@ -202,7 +202,7 @@ export class Reconciler {
       },
       secrecy: (role) => secrets.of(role),
       units: new SystemdRoles(),
-      looks: SYSTEMD_UNITS,
+      dryRunUnits: SYSTEMD_UNITS,
     })
   }
 

@@ -52,7 +52,7 @@ const VISIT = {
   node: MEMBER,
   play: 2,
   isCheck: false,
-  isPressing: false,
+  ignoreBackoff: false,
 } satisfies Partial<ApplyRequest>
 
 /** Each answer is that to one question; the last one is given again. */

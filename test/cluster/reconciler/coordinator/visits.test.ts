@@ -47,7 +47,7 @@ async function roundWith(
     view: () => Promise.resolve(view),
     takeDue,
     isCheck: false,
-    isPressing: false,
+    ignoreBackoff: false,
   })
   const stage = { play: { index: 0 }, batches: HOSTS.map((host) => [host]) } as unknown as Stage
   const exitCode = await round.go([{ ...stage, ...more }], new AbortController().signal)

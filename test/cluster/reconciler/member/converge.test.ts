@@ -173,7 +173,7 @@ test('what failed rests for a while, unless it is pressing or rests on something
   const [end] = await settle(0)
   assert.match((end?.event === 'settled' && end.failure) || '', /command/)
   assert.equal(didOf(await settle(0)), 'rested')
-  assert.equal(didOf(await settle(0, { isPressing: true })), 'ran')
+  assert.equal(didOf(await settle(0, { ignoreBackoff: true })), 'ran')
   assert.equal(readRunHistory(join(folder, 'state')).failing['0']?.count, 2)
   rmSync(join(folder, 'broken'))
   work = { ...work, vars: { ...work.vars, text: 'two' } }
@@ -185,7 +185,7 @@ test('what failed five times is in quarantine, and rests by that name', async ()
   writeFileSync(join(folder, 'broken'), '')
   const told: (boolean | undefined)[][] = []
   for (let count = 1; count <= 5; count++) {
-    const ends = [await settle(0, { isPressing: true }), await settle(0)]
+    const ends = [await settle(0, { ignoreBackoff: true }), await settle(0)]
     told.push(ends.map(([end]) => (end?.event === 'settled' ? end.isQuarantined : undefined)))
   }
   const before = [undefined, false]
@@ -235,7 +235,7 @@ test('a handler that is owed runs though the play went well before and nothing d
   await settle(1)
   assert.equal(read('log'), 'restarted\n')
   rmSync(join(folder, 'broken'))
-  await settle(1, { isPressing: true })
+  await settle(1, { ignoreBackoff: true })
   assert.equal(read('log'), 'restarted\nrestarted\n')
 })
 

@@ -74,7 +74,7 @@ export class Room {
       canElect: () => true,
       onUnpaused: () => undefined,
       log: () => undefined,
-      looks: SYSTEMD_UNITS,
+      dryRunUnits: SYSTEMD_UNITS,
       counters: new Counters(),
       services: { local: (work) => work, roundInputs: () => [] },
       units: {

@@ -46,9 +46,9 @@ function bench(run = async () => true) {
     services: { local: (work: unknown) => work, roundInputs: () => [] },
     onUnpaused: (role: string) => unpaused.push(role),
     units: {
-      run: async (_role: string, isPressing: boolean) => {
+      run: async (_role: string, ignoreBackoff: boolean) => {
         rounds.push(clock.now())
-        if (isPressing) pressing.push(clock.now())
+        if (ignoreBackoff) pressing.push(clock.now())
         return (await run()) ? 'done' : 'failed'
       },
       stop: () => Promise.resolve(),

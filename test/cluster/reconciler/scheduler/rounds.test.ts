@@ -85,7 +85,7 @@ class Bench {
     onUnpaused: () => undefined,
     counters: new Counters(),
     services: { local: (work) => work, roundInputs: () => [] },
-    looks: SYSTEMD_UNITS,
+    dryRunUnits: SYSTEMD_UNITS,
     log: (line) => void this.logged.push(line),
     units: {
       run: (role) => {

@@ -50,8 +50,7 @@ export interface ApplyRequest {
   /** The named secrets that are for this member. */
   readonly secrets?: Readonly<Record<string, RoleSecret>> | undefined
   readonly isCheck: boolean
-  /** Ignore the member's backoff. */
-  readonly isPressing: boolean
+  readonly ignoreBackoff: boolean
   /** The current view, for retrying a member that disagrees on the membership or the term. */
   readonly view: () => Promise<RoundView>
   readonly onEvent: (event: ApplyEvent) => void
@@ -101,7 +100,7 @@ interface Refused {
 }
 
 async function once(options: ApplyRequest): Promise<ApplyRequestEnd | Refused> {
-  const { peers, node, play, isCheck: check, isPressing: pressing, onEvent } = options
+  const { peers, node, play, isCheck: check, ignoreBackoff: pressing, onEvent } = options
   const { token, basis, agreement, secret, isMoreDue, newcomers } = await options.view()
   let lane: GateStream | undefined
   let settled: ApplyResult | undefined

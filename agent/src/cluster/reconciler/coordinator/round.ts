@@ -54,7 +54,7 @@ export async function coordinateCommand(
   }
   if (flags.prepared === true) return ERROR_CODES.FENCED
   const isCheck = flags.check === true
-  const isPressing = flags.pressing === true
+  const ignoreBackoff = flags.pressing === true
   let secret: RoleSecret | undefined
   let hasBegun = false
   const look = async (): Promise<Seen> => {
@@ -97,7 +97,7 @@ export async function coordinateCommand(
     report,
     view: viewBy(look, secret === undefined ? first : await look()),
     isCheck,
-    isPressing,
+    ignoreBackoff,
     takeDue: isCheck ? undefined : dueTaker(first, machines, flags, context),
   })
   try {

@@ -89,10 +89,10 @@ export async function actCommand(
   }
   const folder = join(context.stateFolder, 'roles', role)
   const reads = new Reads()
-  const isPressing = flags.pressing === true
+  const ignoreBackoff = flags.pressing === true
   const options = { ...view, folder, play: Number(flags.play), reads, context }
   const settle = (heard: typeof say): Promise<void> =>
-    new Convergence({ ...options, say: heard }).settle({ isCheck, isPressing })
+    new Convergence({ ...options, say: heard }).settle({ isCheck, ignoreBackoff })
   const program = isCheck ? undefined : gateOf(view.work, Number(flags.play))
   const gated = (heard: typeof say): Promise<void> =>
     program === undefined
@@ -171,7 +171,7 @@ async function actHere(role: string, flags: ActFlags, context: CommandContext): 
     const more = play < plays.length - 1 || exitCode !== 0
     await withProgress({ ...view, reads }, { ...flags, more }, context, say, (heard) =>
       new Convergence({ ...view, folder, play, reads, say: heard, context }).settle({
-        isPressing: true,
+        ignoreBackoff: true,
         isHere: true,
       }),
     )

@@ -102,8 +102,7 @@ export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis'
 export interface ConvergeMode {
   /** Dry run only. */
   readonly isCheck?: boolean
-  /** Ignore the backoff. */
-  readonly isPressing?: boolean
+  readonly ignoreBackoff?: boolean
   /** The run has no coordinator, so its events are consumed locally. */
   readonly isHere?: boolean
 }
@@ -121,7 +120,7 @@ export class Convergence {
 
   async settle({
     isCheck = false,
-    isPressing = false,
+    ignoreBackoff = false,
     isHere = false,
   }: ConvergeMode): Promise<void> {
     const { work, basis, ownBasis, folder, say } = this.#options
@@ -133,7 +132,7 @@ export class Convergence {
     const left = unfinished.findLast(this.#isSame())
     const resting = activeBackoff(tried, play, basis, systemClock.wall())
     // Users and secrets are in this node's own digest only; a change of them ends the backoff too.
-    if (resting?.ownBasis === ownBasis && !isCheck && !isPressing) {
+    if (resting?.ownBasis === ownBasis && !isCheck && !ignoreBackoff) {
       const { untilMs, reason: failure } = resting
       const end = { isQuarantined: isQuarantined(resting), untilMs, failure }
       return say({ event: 'settled', did: 'rested', ...end })
@@ -148,7 +147,7 @@ export class Convergence {
     }
     say({
       event: 'started',
-      ...(work.reasons && { reasons: reasonsOf(work, isPressing && !isHere) }),
+      ...(work.reasons && { reasons: reasonsOf(work, ignoreBackoff && !isHere) }),
     })
     // The watcher would report the run's own changes as drift.
     removeFile(join(this.#watched, 'good'))

@@ -1,8 +1,9 @@
-// The members that a coordinator has to visit for a role with receipts, from what they publish.
+// The policy with receipts: a round over the members that report that they are due.
 import type { Clock } from '../../../shared/sys/clock.ts'
 import { isPresent, type MemberView } from '../../node/member-view.ts'
 import { reportOf } from '../../placement/placement.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
+import type { SchedulerView } from './view.ts'
 
 /** A member that stays due after its visit gets another after this, doubled each time. */
 const RETRY_MS = 4000
@@ -20,35 +21,33 @@ interface Visit {
 export class DueMembers {
   readonly #role: string
   readonly #clock: Clock
-  readonly #members: () => readonly MemberView[]
+  readonly #view: SchedulerView
   readonly #onChange: () => void
   readonly #visits = new Map<NodeId, Visit>()
   /** Members that get a visit although they are not due. */
-  readonly #asked = new Set<NodeId>()
+  readonly #requested = new Set<NodeId>()
   #changes = 0
   #cancel: () => void = () => undefined
 
-  constructor(
-    role: string,
-    clock: Clock,
-    members: () => readonly MemberView[],
-    onChange: () => void,
-  ) {
+  constructor(role: string, clock: Clock, view: SchedulerView, onChange: () => void) {
     this.#role = role
     this.#clock = clock
-    this.#members = members
+    this.#view = view
     this.#onChange = onChange
   }
 
-  ask(ids: readonly NodeId[]): void {
-    for (const id of ids) this.#asked.add(id)
+  request(ids: readonly NodeId[]): void {
+    for (const id of ids) this.#requested.add(id)
     this.#changes++
   }
 
-  /** Changes with the visits that are needed; undefined when there are none. */
-  get wanted(): string | undefined {
+  /** Changes with the visits that are needed; undefined while no round should start. */
+  get key(): string | undefined {
+    if (!this.#view.canStart(this.#role)) return undefined
     const due = this.#due()
-    return due.size + this.#asked.size === 0 ? undefined : JSON.stringify([this.#changes, ...due])
+    return due.size + this.#requested.size === 0
+      ? undefined
+      : JSON.stringify([this.#changes, ...due])
   }
 
   /** A member has become due that the running round has not taken. Retries hurry no round. */
@@ -63,7 +62,7 @@ export class DueMembers {
     return ids.filter((id) => {
       const visit = due.get(id)
       if (visit !== undefined) this.#visits.set(id, visit)
-      return this.#asked.delete(id) || visit !== undefined
+      return this.#requested.delete(id) || visit !== undefined
     })
   }
 
@@ -78,7 +77,7 @@ export class DueMembers {
 
   /** The secrets that this node holds and on which no member differs. */
   get agreedSecrets(): string[] {
-    const members = this.#members().filter(isPresent)
+    const members = this.#view.members().filter(isPresent)
     const self = members.find(({ isSelf }) => isSelf)
     const disputed = this.#disputed(members)
     const held = Object.keys((self && reportOf(self, this.#role)?.secrets) ?? {})
@@ -99,7 +98,7 @@ export class DueMembers {
   }
 
   #due(): Map<NodeId, Visit> {
-    const members = this.#members().filter(isPresent)
+    const members = this.#view.members().filter(isPresent)
     const disputed = this.#disputed(members)
     const stamps = new Map(
       members.flatMap((member) => {
@@ -108,7 +107,7 @@ export class DueMembers {
       }),
     )
     const present = new Set(members.map(({ id }) => id))
-    for (const id of this.#asked) if (!present.has(id)) this.#asked.delete(id)
+    for (const id of this.#requested) if (!present.has(id)) this.#requested.delete(id)
     for (const id of this.#visits.keys()) if (!stamps.has(id)) this.#visits.delete(id)
     const due = new Map<NodeId, Visit>()
     for (const [id, stamp] of stamps) {

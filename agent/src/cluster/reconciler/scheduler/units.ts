@@ -11,12 +11,23 @@ import { SYSTEMD_UNITS, type UnitPort } from './apply-handler.ts'
 export type RoundEnd = 'done' | 'failed' | 'off'
 
 export interface RoleUnits {
-  /** Runs one round. `isPressing` ignores the members' backoff. */
-  run(role: string, isPressing: boolean): Promise<RoundEnd>
+  /** Runs one round. */
+  run(role: string, ignoreBackoff: boolean): Promise<RoundEnd>
   stop(role: string): Promise<void>
   /** Applies the role to this node without a coordinator. */
   runHere(role: string): Promise<boolean>
 }
+
+/** The backoff after a unit has failed, for node/retry-loop.ts. */
+export const RETRY_DELAYS = { retryMs: 2000, maxRetryMs: 10 * 60_000 } as const
+
+/** Logs a unit that failed to start or was aborted, since `cluster-os runs` does not show it. */
+export const logAbort =
+  (role: string, log: (line: string) => void) =>
+  (error: unknown): false => {
+    log(`${role}: the round was aborted error=${String(error)}`)
+    return false
+  }
 
 const unitOf = (role: string): string => `cluster-os-role-${role}`
 /** Longer than any task. Fencing stops a round earlier if necessary. */
@@ -35,10 +46,10 @@ export class SystemdRoles implements RoleUnits {
     this.#port = port
   }
 
-  async run(role: string, isPressing: boolean): Promise<RoundEnd> {
+  async run(role: string, ignoreBackoff: boolean): Promise<RoundEnd> {
     // A round that was fenced or timed out may still be running.
     await this.stop(role)
-    const flags = isPressing ? ['--pressing'] : []
+    const flags = ignoreBackoff ? ['--pressing'] : []
     const code = await this.#codeOf(unitOf(role), ['coordinate', role, ...flags])
     if (code === 0) return 'done'
     return code === ERROR_CODES.FENCED ? 'off' : 'failed'
