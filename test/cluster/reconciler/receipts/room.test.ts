@@ -1,10 +1,10 @@
 // A change starts the plays that have read it, and no others. Counted in a simulated room.
 import assert from 'node:assert/strict'
 import { suite } from '../../../harness.ts'
-import { LEADER, Room } from './room.ts'
+import { seed as SEED } from '../../../seed.ts'
+import { LEADER, ROLES, Room } from './room.ts'
 
 const test = suite('cluster/reconciler/receipts/room', { timeoutMs: 300_000 })
-const ROLES = ['mesh', 'shared', 'slurm', 'users']
 const nothing = (): void => undefined
 
 const onAll = (room: Room, ...roles: string[]): string[] =>
@@ -18,7 +18,7 @@ async function converged(size: number, seed?: number): Promise<Room> {
 
 for (const size of [3, 10, 300]) {
   test(`each change costs the same plays at ${size} members, with delays and lost leases`, async () => {
-    const room = await converged(size, Number(process.env['SEED'] ?? 7))
+    const room = await converged(size, SEED)
     const after = (change: () => unknown) => room.after(change, 60, 15)
     assert.deepEqual(await after(() => room.users.push('ann')), onAll(room, 'users'))
     const joined = [`${LEADER} slurm`, ...ROLES.map((r) => `n${size} ${r}`)]

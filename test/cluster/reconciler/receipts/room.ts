@@ -1,10 +1,11 @@
 // A simulated room: the real receipts of each member and the real scheduler of their coordinator.
 // Gossip, visits and plays are delays on a manual clock, and each play reads what READS lists.
-import type { Election } from '../../../../agent/src/cluster/election/core.ts'
+// A lost lease may be won back at once, while its round is still being stopped.
 import type { ElectionEvent } from '../../../../agent/src/cluster/election/types.ts'
 import type { Gate } from '../../../../agent/src/cluster/gate/gate.ts'
 import { Prng } from '../../../../agent/src/cluster/gossip/state/prng.ts'
 import type { MemberView } from '../../../../agent/src/cluster/node/member-view.ts'
+import { Overload } from '../../../../agent/src/cluster/node/overload.ts'
 import type { RoleReport } from '../../../../agent/src/cluster/node/published.ts'
 import type { RoleWork, Work } from '../../../../agent/src/cluster/reconciler/assignment.ts'
 import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
@@ -14,15 +15,21 @@ import { RoundScheduler } from '../../../../agent/src/cluster/reconciler/schedul
 import type { RoundEnd } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
 import { pause } from '../../../../agent/src/shared/sys/clock.ts'
 import { handClock } from '../../manual-clock.ts'
+import { Leases } from './leases.ts'
 
 export const LEADER = 'n0'
 const STEP_MS = 500
+/** A round asks this often for members that are due. */
+const POLL_MS = 400
+const MAX_START_MS = 1500
+const MAX_STOP_MS = 4000
 const READS: Record<string, (id: string) => string[]> = {
   mesh: () => [],
   users: () => ['cluster_os_users'],
   shared: () => [],
   slurm: (id) => ['cluster_os_leader_ready', ...(id === LEADER ? ['cluster_os_groups'] : [])],
 }
+export const ROLES = Object.keys(READS).toSorted()
 const AFTER: Record<string, string[]> = { shared: ['users'], slurm: ['users', 'shared'] }
 
 interface Node {
@@ -52,21 +59,25 @@ export class Room {
   visits: string[] = []
   interrupted = 0
   rounds = 0
+  /** Rounds that started after the end of their lease. */
+  strayRounds = 0
   readonly scheduler: RoundScheduler
+  readonly leases: Leases
   readonly #prng: Prng
-  #term = 0
+  readonly #overload = new Overload(this.clock, () => 1)
+  /** Those of the rounds that are running. */
+  readonly #processes = new Set<{ role: string }>()
   #states: string[] = []
 
   constructor(size: number, seed = 1) {
     this.#prng = new Prng(seed)
     for (let count = 0; count < size; count++) this.join()
-    const mandate = () => ({ body: { term: this.#term, coordinator: LEADER }, bytes: [] })
-    const core = { mandates: { of: mandate }, leaseUntilMs: () => 1 } as unknown as Election
+    this.leases = new Leases(LEADER, this.clock, (event) => this.#event(event))
     this.scheduler = new RoundScheduler({
       clock: this.clock,
       self: LEADER,
       gate: { calls: { add: () => undefined } } as unknown as Gate,
-      elections: () => ({ core, input: () => undefined, newcomers: () => [] }),
+      elections: () => this.leases.elections,
       members: () => this.members,
       work: () => this.#works(),
       roles: () => [],
@@ -76,10 +87,13 @@ export class Room {
       log: () => undefined,
       dryRunUnits: SYSTEMD_UNITS,
       counters: new Counters(),
-      services: { local: (work) => work, roundInputs: () => [] },
+      services: {
+        local: (work) => work,
+        roundInputs: ({ role }) => (this.#overload.isOnProbation(role) ? undefined : []),
+      },
       units: {
         run: (role) => this.#round(role),
-        stop: async () => undefined,
+        stop: (role) => this.#stop(role),
         runHere: async () => true,
       },
     })
@@ -114,11 +128,16 @@ export class Room {
   }
 
   loseLeases(): void {
-    this.#term++
-    for (const role of Object.keys(READS)) {
-      this.scheduler.event({ kind: 'ended', role, reason: 'lost' })
-      this.scheduler.event({ kind: 'elected', role } as ElectionEvent)
-    }
+    for (const role of ROLES) this.leases.lose(role, 0)
+  }
+
+  /** `NODE ROLE` of the plays that are still needed. */
+  get outdated(): string[] {
+    return [...this.nodes.values()].flatMap(({ id, receipts }) =>
+      ROLES.filter((role) => receipts.status(this.#work(id, role)).reasons.length > 0).map(
+        (role) => `${id} ${role}`,
+      ),
+    )
   }
 
   /** Makes a change, lets time pass, and gives the plays. Leases are lost during `flappingS`. */
@@ -128,25 +147,44 @@ export class Room {
     this.#states = this.members.map(({ state }) => state)
     for (const node of this.nodes.values()) node.isChanged = true
     for (let ms = 0; ms < 1000 * seconds; ms += STEP_MS) {
-      if (ms < 1000 * flappingS && this.#prng.below(5) === 0) this.loseLeases()
-      for (const node of this.nodes.values()) this.#gossip(node)
-      this.scheduler.membersChanged()
+      for (const role of ms < 1000 * flappingS ? ROLES : []) this.#maybeLoseLease(role)
+      const news = [...this.nodes.values()].map((node) => this.#gossip(node))
+      // Only after a change, or this would hide a round that the scheduler forgets to schedule.
+      if (ms === 0 || news.includes(true)) this.scheduler.membersChanged()
       await this.clock.pass(STEP_MS)
     }
     return this.plays.toSorted()
   }
 
-  #gossip(node: Node): void {
+  /** As agent/reconciler-setup.ts does. */
+  #event(event: ElectionEvent): void {
+    if (event.kind === 'ended') this.#overload.leaseLost(event.role)
+    const probationMs = event.kind === 'elected' ? this.#overload.leaseWon(event.role) : 0
+    if (probationMs > 0) this.clock.after(probationMs, () => this.scheduler.membersChanged())
+    this.scheduler.event(event)
+  }
+
+  #maybeLoseLease(role: string): void {
+    const prng = this.#prng
+    if (prng.below(5) > 0) return
+    const vacantMs = prng.below(2) * prng.below(4000)
+    this.clock.after(prng.below(STEP_MS), () => this.leases.lose(role, vacantMs))
+  }
+
+  /** Returns whether the coordinator has received a report that differs from the last. */
+  #gossip(node: Node): boolean {
     const { id, receipts, inFlight, reports } = node
     for (const role of node.isChanged ? Object.keys(READS) : []) {
       const { report } = receipts.update(this.#work(id, role), !this.unready.has(`${id} ${role}`))
       inFlight.push([this.clock.now() + this.#prng.below(3000), role, report])
     }
     node.isChanged = false
+    const before = JSON.stringify(reports)
     for (let next = inFlight[0]; next && next[0] <= this.clock.now(); next = inFlight[0]) {
       reports[next[1]] = next[2]
       inFlight.shift()
     }
+    return JSON.stringify(reports) !== before
   }
 
   #works(): RoleWork[] {
@@ -155,6 +193,7 @@ export class Room {
       playbook: '',
       scope: 'cluster',
       config: this.users.length,
+      version: JSON.stringify([this.users, AFTER[role]?.map((name) => this.vars[name])]),
       vars: this.vars[role] ?? {},
       isStateful: false,
       service: { after: AFTER[role] ?? [], secrets: {}, hasUsers: true, hasReceipts: true },
@@ -171,33 +210,57 @@ export class Room {
     }
   }
 
-  async #round(role: string): Promise<RoundEnd> {
-    const term = this.#term
-    this.rounds++
-    await pause(this.clock, 400)
-    const due = this.scheduler.takeDue(role, [...this.nodes.keys()])
-    // A round that has lost its lease can still ask, but the members refuse its visits.
-    if (term !== this.#term) return 'failed'
-    await Promise.all(due.map((id) => this.#visit(this.nodes.get(id) as Node, role)))
-    return due.some((id) => this.failing.has(id)) ? 'failed' : 'done'
+  /** As `systemctl stop` does, it stops the processes that exist when it is called. */
+  async #stop(role: string): Promise<void> {
+    const processes = [...this.#processes].filter((each) => each.role === role)
+    await pause(this.clock, this.#prng.below(processes.length === 0 ? 200 : MAX_STOP_MS))
+    for (const each of processes) this.#processes.delete(each)
   }
 
-  async #visit({ id, receipts }: Node, role: string): Promise<void> {
-    const term = this.#term
+  async #round(role: string): Promise<RoundEnd> {
+    this.rounds++
+    if (!this.scheduler.token(role) || this.#overload.isOnProbation(role)) this.strayRounds++
+    const process = { role }
+    const isAlive = (): boolean => this.#processes.has(process)
+    this.#processes.add(process)
+    await pause(this.clock, this.#prng.below(MAX_START_MS))
+    const isDueOnly = this.scheduler.work(role)?.isDueOnly === true
+    const left = new Set(this.nodes.keys())
+    const visits: Promise<boolean>[] = []
+    let running = 0
+    while (isAlive()) {
+      for (const id of isDueOnly ? this.scheduler.takeDue(role, [...left]) : [...left]) {
+        left.delete(id)
+        running++
+        visits.push(this.#visit(this.nodes.get(id) as Node, role, isAlive).finally(() => running--))
+      }
+      if (running === 0) break
+      await pause(this.clock, POLL_MS)
+    }
+    const isGood = this.#processes.delete(process) && !(await Promise.all(visits)).includes(false)
+    return isGood ? 'done' : 'failed'
+  }
+
+  /** A visit takes the token of the current lease, even in a round that an earlier one started. */
+  async #visit({ id, receipts }: Node, role: string, isAlive: () => boolean): Promise<boolean> {
+    const term = this.scheduler.token(role)?.term
+    if (term === undefined) return false
     this.visits.push(`${id} ${role}`)
     if (role === 'slurm') this.voided.delete(id)
     if (this.voidedLate.delete(id)) this.voided.add(id)
     const { inputs, reasons } = receipts.status(this.#work(id, role))
-    if (reasons.length === 0) return
+    if (reasons.length === 0) return true
     const endVisit = receipts.of(role).beginVisit()
     receipts.take(this.#work(id, role), { version: '', state: 'applying' })
     await pause(this.clock, 500 + this.#prng.below(2000))
-    if (term === this.#term) {
+    const isFinished = term === this.leases.termOf(role) && isAlive()
+    if (isFinished) {
       const receipt = { inputs, reads: READS[role]?.(id), isDry: false }
       const state = this.failing.has(id) ? 'failed' : 'ok'
       receipts.take(this.#work(id, role), { version: '', state, receipt })
       this.plays.push(`${id} ${role}`)
     } else this.interrupted++
     endVisit()
+    return isFinished && !this.failing.has(id)
   }
 }

@@ -53,6 +53,7 @@ class Bench {
   round = (): Promise<RoundEnd> => Promise.resolve('done')
   peers: Peers | undefined
   #drifted: Handler | undefined
+  readonly #running = new Set<string>()
   readonly coordinating = new RoundScheduler({
     clock: this.clock,
     self: SELF,
@@ -90,14 +91,15 @@ class Bench {
     units: {
       run: (role) => {
         this.units.push(`${role} runs`)
-        return this.round()
+        this.#running.add(role)
+        return this.round().finally(() => this.#running.delete(role))
       },
       runHere: (role) => {
         this.units.push(`${role} runs here`)
         return this.round().then((end) => end === 'done')
       },
       stop: (role) => {
-        this.units.push(`${role} is stopped`)
+        if (this.#running.delete(role)) this.units.push(`${role} is stopped`)
         return Promise.resolve()
       },
     },

@@ -1,4 +1,4 @@
-// A round's unit, here a shell script, starts after the last has stopped, and reports its result.
+// A round's unit, here a shell script, reports its result.
 import assert from 'node:assert/strict'
 import { SystemdRoles } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
 import { suite } from '../../../harness.ts'
@@ -18,7 +18,7 @@ test('a round is over as its unit says', async () => {
       stop: async (unit) => void done.push(`stop ${unit}`),
     })
     assert.equal(await roles.run('web', true), end)
-    assert.deepEqual(done, ['stop cluster-os-role-web', 'coordinate web --pressing'])
+    assert.deepEqual(done, ['coordinate web --pressing'])
   }
 })
 

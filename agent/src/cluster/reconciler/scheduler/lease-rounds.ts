@@ -9,7 +9,7 @@ import type { RoleStatus } from '../assignment.ts'
 import type { Counters } from '../counters.ts'
 import { AllMembers } from './all-members.ts'
 import { DueMembers } from './due-members.ts'
-import { logAbort, RETRY_DELAYS, type RoleUnits } from './units.ts'
+import { logAbort, RETRY_DELAYS, type RoleUnits, type RoundEnd } from './units.ts'
 import type { SchedulerView } from './view.ts'
 
 export interface LeaseRoundsPort {
@@ -39,6 +39,7 @@ export class LeaseRounds {
   readonly #due: DueMembers
   /** For the next round only. */
   #ignoreBackoff = false
+  #isClosed = false
 
   constructor(role: string, port: LeaseRoundsPort) {
     const { clock, log, view } = port
@@ -105,6 +106,7 @@ export class LeaseRounds {
   /** Stops the running round, and starts no other. */
   close(): void {
     const { units, log } = this.#port
+    this.#isClosed = true
     this.#loop.close()
     this.#due.close()
     if (!this.isRunning) return
@@ -125,17 +127,26 @@ export class LeaseRounds {
   }
 
   async #run(): Promise<boolean | undefined> {
-    const { clock, log, units, counters, onBusy } = this.#port
+    const { clock, log, counters, onBusy } = this.#port
     const [role, ignoreBackoff, startMs] = [this.#role, this.#ignoreBackoff, clock.now()]
     this.#ignoreBackoff = false
     onBusy(true)
     const scope = this.#usesReceipts ? 'due members' : 'all members'
     counters.add('rounds', { role, reason: ignoreBackoff ? 'resume' : scope })
     counters.add('units', { role, kind: 'round' })
-    const end = await units.run(role, ignoreBackoff).catch(logAbort(role, log))
+    const end = await this.#runUnit(ignoreBackoff).catch(logAbort(role, log))
     this.#due.roundEnded(clock.now() - startMs)
     this.#all.roundEnded()
     onBusy(false)
     return end === 'off' ? undefined : end === 'done'
+  }
+
+  async #runUnit(ignoreBackoff: boolean): Promise<RoundEnd> {
+    const { units } = this.#port
+    // A round that was fenced or timed out may still be running.
+    await units.stop(this.#role)
+    // If the lease has ended meanwhile, nothing would stop this unit, and it would take the token
+    // of the next lease.
+    return this.#isClosed ? 'off' : units.run(this.#role, ignoreBackoff)
   }
 }

@@ -164,8 +164,9 @@ export class RoundScheduler {
       view: this.#view,
       term: () => this.token(role)?.term,
       onBusy: (isBusy) => {
-        // The role may have been lost and won again.
-        if ((this.#leases.get(role) ?? lease) !== lease) return
+        // The role may have been lost and won again, and have a new round.
+        const current = this.#leases.get(role)
+        if (current !== lease && current?.isRunning === true) return
         this.#port.elections()?.input({ kind: 'busy', role, isBusy })
         if (isBusy) this.#dryRuns.end(role)
       },

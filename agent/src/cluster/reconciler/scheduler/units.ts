@@ -47,8 +47,6 @@ export class SystemdRoles implements RoleUnits {
   }
 
   async run(role: string, ignoreBackoff: boolean): Promise<RoundEnd> {
-    // A round that was fenced or timed out may still be running.
-    await this.stop(role)
     const flags = ignoreBackoff ? ['--pressing'] : []
     const code = await this.#codeOf(unitOf(role), ['coordinate', role, ...flags])
     if (code === 0) return 'done'
