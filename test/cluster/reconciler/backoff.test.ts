@@ -26,14 +26,14 @@ const ends = (basis: string, atMs: number, failure?: string) => ({
 /** A failure while others come and go. */
 const among = (others: string, atMs: number) => ({ ...ends(others, atMs, 'no'), ownBasis: 'own' })
 
-test('each failure on one basis doubles the rest, up to an hour', () => {
+test('each failure on one basis doubles the rest, up to ten minutes', () => {
   let tried = NEW
   const rests: number[] = []
   for (let count = 0; count < 12; count++) {
     tried = afterRun(tried, '0', ends('a', 1000, 'no'))
     rests.push(((tried.failing['0']?.untilMs ?? 0) - 1000) / 1000)
   }
-  assert.deepEqual(rests, [10, 20, 40, 80, 160, 320, 640, 1280, 2560, 3600, 3600, 3600])
+  assert.deepEqual(rests, [10, 20, 40, 80, 160, 320, 600, 600, 600, 600, 600, 600])
   assert.equal(tried.failing['0']?.count, 12)
 })
 

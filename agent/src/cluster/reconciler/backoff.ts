@@ -21,7 +21,8 @@ export interface Failing {
 
 /** The initial backoff, doubled with each failure. */
 const FIRST_MS = 10_000
-const MAX_BACKOFF_MS = 3_600_000
+/** As long as a coordinator's longest delay. A failure may come from a load that has since ended. */
+const MAX_BACKOFF_MS = 10 * 60_000
 const QUARANTINE_COUNT = 5
 
 const FILE = 'tried.json'

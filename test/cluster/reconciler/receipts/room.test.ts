@@ -58,6 +58,15 @@ test('a member that fails is retried ever more rarely, and nobody else is visite
   assert.deepEqual(await room.after(() => room.users.push('bob')), onAll(room, 'users'))
 })
 
+test('a member that has failed for an hour recovers within one retry of ten minutes', async () => {
+  const room = await converged(2)
+  room.failing.add('n1')
+  await room.after(nothing, 3600)
+  while (!room.plays.includes('n1 users')) await room.after(nothing, 10)
+  await room.after(() => room.failing.clear(), 630)
+  assert.deepEqual(room.outdated, [])
+})
+
 test('a role that stays unready plays again', async () => {
   const room = await converged(3)
   assert.deepEqual(await room.after(() => room.unready.add('n1 shared'), 110), [])

@@ -8,6 +8,11 @@ import type { MemberView } from '../../../../agent/src/cluster/node/member-view.
 import { Overload } from '../../../../agent/src/cluster/node/overload.ts'
 import type { RoleReport } from '../../../../agent/src/cluster/node/published.ts'
 import type { RoleWork, Work } from '../../../../agent/src/cluster/reconciler/assignment.ts'
+import {
+  activeBackoff,
+  afterRun,
+  type RunHistory,
+} from '../../../../agent/src/cluster/reconciler/backoff.ts'
 import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import { NodeReceipts } from '../../../../agent/src/cluster/reconciler/receipts/node-receipts.ts'
 import { SYSTEMD_UNITS } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
@@ -32,6 +37,8 @@ const READS: Record<string, (id: string) => string[]> = {
 export const ROLES = Object.keys(READS).toSorted()
 const AFTER: Record<string, string[]> = { shared: ['users'], slurm: ['users', 'shared'] }
 
+const NO_RUNS: RunHistory = { good: {}, failing: {} }
+
 interface Node {
   readonly id: string
   readonly receipts: NodeReceipts
@@ -39,6 +46,8 @@ interface Node {
   readonly reports: Record<string, RoleReport>
   readonly inFlight: [atMs: number, role: string, RoleReport][]
   isChanged: boolean
+  /** Its plays are named by their roles. */
+  history: RunHistory
 }
 
 export class Room {
@@ -114,7 +123,7 @@ export class Room {
       isPlayingAlone: () => false,
       onChange: () => Object.assign(node, { isChanged: true }),
     })
-    const node: Node = { id, receipts, reports, inFlight: [], isChanged: true }
+    const node: Node = { id, receipts, reports, inFlight: [], isChanged: true, history: NO_RUNS }
     const details = { cluster: { roles: reports } }
     const own = { id, name: id, isSelf: id === LEADER, state: 'alive', addresses: [], details }
     this.nodes.set(id, node)
@@ -242,7 +251,8 @@ export class Room {
   }
 
   /** A visit takes the token of the current lease, even in a round that an earlier one started. */
-  async #visit({ id, receipts }: Node, role: string, isAlive: () => boolean): Promise<boolean> {
+  async #visit(node: Node, role: string, isAlive: () => boolean): Promise<boolean> {
+    const { id, receipts } = node
     const term = this.scheduler.token(role)?.term
     if (term === undefined) return false
     this.visits.push(`${id} ${role}`)
@@ -250,6 +260,8 @@ export class Room {
     if (this.voidedLate.delete(id)) this.voided.add(id)
     const { inputs, reasons } = receipts.status(this.#work(id, role))
     if (reasons.length === 0) return true
+    const basis = JSON.stringify(inputs)
+    if (activeBackoff(node.history, role, basis, this.clock.wall())) return false
     const endVisit = receipts.of(role).beginVisit()
     receipts.take(this.#work(id, role), { version: '', state: 'applying' })
     await pause(this.clock, 500 + this.#prng.below(2000))
@@ -258,6 +270,8 @@ export class Room {
       const receipt = { inputs, reads: READS[role]?.(id), isDry: false }
       const state = this.failing.has(id) ? 'failed' : 'ok'
       receipts.take(this.#work(id, role), { version: '', state, receipt })
+      const end = { basis, ownBasis: basis, atMs: this.clock.wall() }
+      node.history = afterRun(node.history, role, state === 'ok' ? end : { ...end, failure: state })
       this.plays.push(`${id} ${role}`)
     } else this.interrupted++
     endVisit()

@@ -90,6 +90,7 @@ export interface ConvergenceOptions extends Pick<View, 'work' | 'host' | 'basis'
   readonly play: number
   /** The drift watcher program. Tests override it, as they have no installed package. */
   readonly watch?: string
+  readonly watchLimitMs?: number
   readonly say: (event: ApplyEvent) => void
   /** Sees each event of the engine before the report does. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined
@@ -206,10 +207,17 @@ export class Convergence {
     return join(this.#options.folder, `watch-${this.#options.play}`)
   }
 
+  /** A timeout fails no play: the machine is busy, and the next check records the baseline. */
   async #tellWatch(verb: 'before' | 'keep' | 'still'): Promise<void> {
-    const { watch = WATCH } = this.#options
+    const { watch = WATCH, watchLimitMs: timeoutMs = WATCH_LIMIT_MS, work, context } = this.#options
     if (fileKind(this.#watched) !== 'folder') return
-    await runProgram([watch, verb, this.#watched], { timeoutMs: WATCH_LIMIT_MS })
+    try {
+      await runProgram([watch, verb, this.#watched], { timeoutMs })
+    } catch (error) {
+      if (!(error instanceof ClusterError) || error.code !== 'TIMEOUT') throw error
+      const what = 'cannot record the baseline for drift detection'
+      context.writeError(`${work.role}: ${what} error=${error.message}\n`)
+    }
   }
 
   /** Whether an interrupted run was of this play, with the same variables. */
