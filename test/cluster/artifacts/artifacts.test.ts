@@ -1,16 +1,21 @@
 // Artifacts between gates on loopback, each with a real sshd.
 import assert from 'node:assert/strict'
-import { createHash, randomBytes } from 'node:crypto'
+import { createHash, Hash, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { mock } from 'node:test'
 import { Artifacts, type ArtifactsPort } from '../../../agent/src/cluster/artifacts/artifacts.ts'
 import { CHUNK_BYTES } from '../../../agent/src/cluster/artifacts/store.ts'
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
+import { disk } from '../../../agent/src/shared/sys/durable-write.ts'
 import { suite } from '../../harness.ts'
 import { openRoom, type TestGate } from '../gate/gates.ts'
 
 const test = suite('cluster/artifacts/artifacts')
+
+test.after.each(() => mock.restoreAll())
 
 const CHUNKS = 6
 const CONTENT = randomBytes((CHUNKS - 1) * CHUNK_BYTES + 1234)
@@ -106,6 +111,49 @@ test('a node gets an artifact from one that has fetched it, with the first holde
     await fetched(third)
     assert.deepEqual(new Set(third.asked), new Set([second.place]))
   }))
+
+test('a transfer hashes a small slice in each turn of the event loop', () =>
+  withMembers([{}, {}], async (first, second) => {
+    const update = Reflect.get(Hash.prototype, 'update')
+    let [inTurn, most] = [0, 0]
+    mock.method(Hash.prototype, 'update', function (this: Hash, bytes: Buffer) {
+      if (inTurn === 0) setImmediate(() => (inTurn = 0))
+      most = Math.max(most, (inTurn += bytes.length))
+      return Reflect.apply(update, this, [bytes]) as Hash
+    })
+    await add(first)
+    await fetched(second)
+    assert.ok(most > 0 && most <= CHUNK_BYTES / 2, `${most} bytes in one turn`)
+  }))
+
+test('a transfer flushes as it goes, and never on the event loop', () =>
+  withMembers([{}, {}], async (first, second) => {
+    const file = await open(import.meta.filename)
+    const inBackground = mock.method(Object.getPrototypeOf(file) as typeof file, 'datasync')
+    await file.close()
+    // This creates the folders, which are flushed once.
+    for (const { artifacts } of [first, second]) artifacts.store.freeBytes()
+    const blocking = [mock.method(disk, 'sync'), mock.method(disk, 'syncFolder')]
+    await add(first)
+    await fetched(second)
+    assert.deepEqual(
+      [inBackground, ...blocking].map((each) => each.mock.callCount()),
+      [2, 0, 0],
+    )
+  }))
+
+test('the node that serves an artifact and the one that fetches it both pace themselves', () => {
+  const rests = [mock.fn(async () => undefined), mock.fn(async () => undefined)] as const
+  return withMembers(
+    rests.map((rest) => ({ pacer: { rest } })),
+    async (first, second) => {
+      await add(first)
+      rests[0].mock.resetCalls()
+      await fetched(second)
+      for (const rest of rests) assert.ok(rest.mock.callCount() > CHUNKS)
+    },
+  )
+})
 
 test('a large background artifact does not hold up the next one', () =>
   withMembers([{}, { largeBytes: CHUNK_BYTES }], async (first, second) => {

@@ -5,7 +5,8 @@ import { openToRead } from '../../shared/sys/large-files.ts'
 import type { Call, Calls } from '../gate/handlers.ts'
 import { GateRefusal } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
-import { chunkMap, Download, type DownloadPort, writeAt } from './download.ts'
+import { chunkMap, Download, type DownloadPort } from './download.ts'
+import { Pacer, SLICE_BYTES } from './pacer.ts'
 import {
   ArtifactStore,
   CHUNK_BYTES,
@@ -25,6 +26,7 @@ export interface ArtifactsPort
   readonly calls: Pick<Calls, 'add'>
   readonly onChange: () => void
   readonly largeBytes?: number
+  readonly pacer?: Pick<Pacer, 'rest'>
 }
 
 /** Why an artifact is not here yet. */
@@ -43,7 +45,6 @@ const COLLECT_MS = 5 * 60_000
 const IDLE_TIMEOUT_MS = 60_000
 /** Progress is gossiped, so it is reported in coarse steps. */
 const STEP_PERCENT = 10
-const PIECE_BYTES = 256 * 1024
 /** Limit on the artifacts listed in the node's details, which hold 16 KiB. */
 const MAX_LISTED = 128
 const MAX_FETCHING_LISTED = 32
@@ -57,7 +58,7 @@ const isStill = (): Error => new GateRefusal({ refused: 'slow', message: 'the tr
 
 export class Artifacts {
   readonly store: ArtifactStore
-  readonly #port: ArtifactsPort
+  readonly #port: ArtifactsPort & Pick<DownloadPort, 'pacer'>
   #wanted: ReadonlySet<string> = new Set()
   #needed: readonly string[] = []
   #held: ReadonlyMap<string, number>
@@ -70,8 +71,8 @@ export class Artifacts {
   #cancelCollect: () => void = () => undefined
 
   constructor(port: ArtifactsPort) {
-    this.#port = port
-    this.store = new ArtifactStore({ ...port, isWanted: (each) => this.#wanted.has(each) })
+    this.#port = { pacer: new Pacer(port.clock), ...port }
+    this.store = new ArtifactStore({ ...this.#port, isWanted: (each) => this.#wanted.has(each) })
     this.#held = this.store.sizes()
     const answers = {
       'artifact-list': (call: Call) => this.#answerList(call),
@@ -234,12 +235,13 @@ export class Artifacts {
       .catch(() => Promise.reject(missing()))
     try {
       lane.begin({})
-      for (let at = 0; at < CHUNK_BYTES && !lane.destroyed; at += PIECE_BYTES) {
+      for (let at = 0; at < CHUNK_BYTES && !lane.destroyed; at += SLICE_BYTES) {
         const position = index * CHUNK_BYTES + at
-        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(PIECE_BYTES), { position })
+        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(SLICE_BYTES), { position })
         if (bytesRead === 0) return
         const sent = new Promise((resolve) => lane.write(buffer.subarray(0, bytesRead), resolve))
         await withLimit(this.#port.clock, sent, IDLE_TIMEOUT_MS, isStill)
+        await this.#port.pacer.rest()
       }
     } finally {
       await file.close()
@@ -280,7 +282,8 @@ export class Artifacts {
         destroyOnReturn: false,
       }) as AsyncIterable<Buffer>) {
         if (position + piece.length > bytes) break
-        await writeAt(file, piece, position)
+        await this.store.write(file, piece, position)
+        if ((position % SLICE_BYTES) + piece.length >= SLICE_BYTES) await this.#port.pacer.rest()
         position += piece.length
       }
       if (await this.store.finish(sha256, file, bytes)) return

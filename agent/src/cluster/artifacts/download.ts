@@ -1,19 +1,19 @@
 // Fetches one artifact in chunks from several nodes. Chunks come in random order, and from nodes
 // that are still fetching where they have them, so that the first holder sends little more than one
 // copy. Memory: one buffer for each parallel stream.
+import { createHash } from 'node:crypto'
 import { type Clock, pause, withLimit } from '../../shared/sys/clock.ts'
 import { randomBelow } from '../../shared/sys/random.ts'
 import type { Peers } from '../gate/client.ts'
 import type { Head } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { hashPaced, type Pacer } from './pacer.ts'
 import {
   type ArtifactStore,
   CHUNK_BYTES,
   chunkCount,
   chunkLength,
   DIGEST_BYTES,
-  DiskError,
-  digestOf,
   MAX_ARTIFACT_BYTES,
   type OpenFile,
   readChunk,
@@ -30,6 +30,7 @@ export interface DownloadPort {
   readonly clock: Clock
   readonly peers: Pick<Peers, 'ask'>
   readonly store: ArtifactStore
+  readonly pacer: Pick<Pacer, 'rest'>
   readonly sources: (sha256: string) => readonly Source[]
   readonly isWanted: (sha256: string) => boolean
   readonly log: (line: string) => void
@@ -138,7 +139,8 @@ export class Download {
     const buffer = Buffer.allocUnsafe(CHUNK_BYTES)
     const { size } = await file.stat()
     for (let index = 0; index < chunkCount(Math.min(size, part.bytes)); index++) {
-      if (isChunk(part, index, await readChunk(file, index, buffer))) part.has.add(index)
+      const chunk = await readChunk(file, index, buffer)
+      if (await this.#isIntact(part, index, chunk)) part.has.add(index)
     }
     if (part.has.size === 0) return
     this.#port.log(`artifacts: resuming ${this.#sha256.slice(0, 12)} chunks=${part.has.size}`)
@@ -202,14 +204,21 @@ export class Download {
     } catch (error) {
       return void this.#failed.set(source.id, `${source.name}: ${reasonOf(error)}`)
     }
-    if (!isChunk(part, index, chunk)) {
+    if (!(await this.#isIntact(part, index, chunk))) {
       this.#corrupt.add(`${source.id} ${index}`)
       const what = `${this.#sha256.slice(0, 12)} chunk=${index} from=${source.name}`
       return this.#port.log(`artifacts: rejected a corrupt chunk of ${what}`)
     }
-    await writeAt(file, chunk, index * CHUNK_BYTES)
+    await this.#port.store.write(file, chunk, index * CHUNK_BYTES)
     part.has.add(index)
     this.#port.onProgress()
+  }
+
+  async #isIntact({ bytes, list }: Part, index: number, chunk: Buffer): Promise<boolean> {
+    if (chunk.length !== chunkLength(bytes, index)) return false
+    const hash = createHash('sha256')
+    await hashPaced(this.#port.pacer, chunk, hash)
+    return hash.digest().equals(list.subarray(index * DIGEST_BYTES, (index + 1) * DIGEST_BYTES))
   }
 
   /** The answer's body must fit into `room`. */
@@ -231,21 +240,5 @@ export class Download {
     } finally {
       asking.then(({ lane }) => lane.destroy()).catch(() => undefined)
     }
-  }
-}
-
-function isChunk({ bytes, list }: Part, index: number, chunk: Buffer): boolean {
-  const expected = list.subarray(index * DIGEST_BYTES, (index + 1) * DIGEST_BYTES)
-  return chunk.length === chunkLength(bytes, index) && digestOf(chunk).equals(expected)
-}
-
-export async function writeAt(file: OpenFile, bytes: Buffer, position: number): Promise<void> {
-  try {
-    for (let at = 0; at < bytes.length; ) {
-      at += (await file.write(bytes, at, bytes.length - at, position + at)).bytesWritten
-    }
-  } catch (cause) {
-    const isFull = (cause as { code?: string }).code === 'ENOSPC'
-    throw new DiskError(isFull ? 'the disk is full' : reasonOf(cause), { cause })
   }
 }

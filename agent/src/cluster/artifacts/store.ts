@@ -2,9 +2,11 @@
 // the SHA-256 of every chunk, by which other nodes check what they fetch from here.
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
+import { writeInBackground } from '../../shared/sys/background-write.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
-import { makePrivateFolder, readIfThere, writeDurable } from '../../shared/sys/durable-write.ts'
+import { makePrivateFolder, readIfThere } from '../../shared/sys/durable-write.ts'
 import * as files from '../../shared/sys/large-files.ts'
+import { hashPaced, type Pacer } from './pacer.ts'
 
 export const SHA256 = /^[0-9a-f]{64}$/
 export const CHUNK_BYTES = 4 * 2 ** 20
@@ -13,6 +15,11 @@ export const MAX_ARTIFACT_BYTES = 128 * 2 ** 30
 export const DIGEST_BYTES = 32
 /** Left free for the agent's state and the journal. */
 const RESERVE_BYTES = 256 * 2 ** 20
+/**
+ * A file is flushed after this much. The agent's own flushes, which block it, may have to wait for
+ * all that is pending on the disk.
+ */
+const FLUSH_BYTES = 16 * 2 ** 20
 /** How long an unused artifact is retained: normally, and when the disk is full. */
 const UNUSED_MS = 24 * 3_600_000
 const UNUSED_WHEN_FULL_MS = 10 * 60_000
@@ -20,7 +27,6 @@ const UNUSED_WHEN_FULL_MS = 10 * 60_000
 export const chunkCount = (bytes: number): number => Math.ceil(bytes / CHUNK_BYTES)
 export const chunkLength = (bytes: number, index: number): number =>
   Math.min(CHUNK_BYTES, bytes - index * CHUNK_BYTES)
-export const digestOf = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest()
 
 export function sizeText(bytes: number): string {
   if (bytes >= 2 ** 30) return `${(bytes / 2 ** 30).toFixed(1)} GiB`
@@ -41,12 +47,14 @@ export async function readChunk(file: OpenFile, index: number, buffer: Buffer): 
 export interface StoreOptions {
   readonly folder: string
   readonly clock: Clock
+  readonly pacer: Pick<Pacer, 'rest'>
   readonly isWanted: (sha256: string) => boolean
   readonly freeBytes?: (folder: string) => number
 }
 
 export class ArtifactStore {
   readonly #options: StoreOptions
+  readonly #unflushedBytes = new WeakMap<OpenFile, number>()
 
   constructor(options: StoreOptions) {
     this.#options = options
@@ -85,6 +93,21 @@ export class ArtifactStore {
     return files.openToChange(this.partPath(sha256))
   }
 
+  /** Writes into a partial file. Throws DiskError. */
+  async write(part: OpenFile, bytes: Buffer, position: number): Promise<void> {
+    try {
+      for (let at = 0; at < bytes.length; ) {
+        at += (await part.write(bytes, at, bytes.length - at, position + at)).bytesWritten
+      }
+      const unflushed = (this.#unflushedBytes.get(part) ?? 0) + bytes.length
+      this.#unflushedBytes.set(part, unflushed % FLUSH_BYTES)
+      if (unflushed >= FLUSH_BYTES) await part.datasync()
+    } catch (cause) {
+      const { code, message } = cause as NodeJS.ErrnoException
+      throw new DiskError(code === 'ENOSPC' ? 'the disk is full' : message, { cause })
+    }
+  }
+
   /** Throws DiskError unless `bytes` more bytes fit. */
   makeRoom(bytes: number): void {
     const needed = bytes + Math.min(bytes, RESERVE_BYTES)
@@ -100,16 +123,16 @@ export class ArtifactStore {
     const [whole, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK_BYTES)]
     const digests: Buffer[] = []
     for (let index = 0; index < chunkCount(bytes); index++) {
-      const chunk = await readChunk(part, index, buffer)
-      whole.update(chunk)
-      digests.push(digestOf(chunk))
+      const own = createHash('sha256')
+      await hashPaced(this.#options.pacer, await readChunk(part, index, buffer), whole, own)
+      digests.push(own.digest())
     }
     if (whole.digest('hex') !== sha256) {
       files.removeFile(this.partPath(sha256))
       return false
     }
     await files.settle(part, this.partPath(sha256), this.path(sha256))
-    writeDurable(`${this.path(sha256)}.chunks`, Buffer.concat(digests), 0o600)
+    await writeInBackground(`${this.path(sha256)}.chunks`, Buffer.concat(digests), 0o600)
     return true
   }
 

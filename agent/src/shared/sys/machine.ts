@@ -1,6 +1,6 @@
 // This machine's hardware and health, read from the kernel.
 import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
-import { cpus, hostname, loadavg, machine, totalmem } from 'node:os'
+import { availableParallelism, cpus, hostname, loadavg, machine, totalmem } from 'node:os'
 
 export const machineName = (): string => hostname()
 
@@ -33,6 +33,15 @@ export function processor(): Processor {
   const [model, architecture] = [all[0]?.model.trim() ?? 'unknown', machine()]
   const level = architecture === 'x86_64' ? levelIn(textOf('/proc/cpuinfo')) : undefined
   return { model, cores: all.length, architecture, ...(level !== undefined && { level }) }
+}
+
+/** The cores that this process may use, and its CPU time, with the kernel's work for it. */
+export const ownCpu = {
+  cores: (): number => availableParallelism(),
+  usedMs: (): number => {
+    const { user, system } = process.cpuUsage()
+    return (user + system) / 1000
+  },
 }
 
 /** The battery of a mouse or a keyboard has the scope Device. */
