@@ -2,7 +2,12 @@
 import assert from 'node:assert/strict'
 import { readBuiltIn } from '../../../agent/src/cluster/bundles/builtin.ts'
 import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
-import { versionOf } from '../../../agent/src/cluster/rollout/inputs.ts'
+import {
+  type LocalView,
+  localData,
+  sharedData,
+  versionOf,
+} from '../../../agent/src/cluster/rollout/inputs.ts'
 import { ROOT } from '../../../tooling/paths.ts'
 import { suite } from '../../harness.ts'
 
@@ -45,6 +50,31 @@ test("the built-in hub is pending after a change of the site's proxy, which its 
     return versionOf({ ...work, scope: 'node' }, desired, 'program')
   })
   assert.notEqual(direct, byProxy)
+})
+
+test('only the leader has cluster_os_is_leader, which nodes need not agree on', () => {
+  const roles = readBuiltIn(ROOT)
+  const dataOf = (role: string, self: string, leader?: string) => {
+    const service = roles.get(role)?.role.service
+    assert.ok(service)
+    const work = { role, config: 1, vars: {}, playbook: '', scope: 'cluster', service } as const
+    const led = leader === undefined ? [] : [[role, { member: { id: leader }, claim: {} }] as const]
+    const view = {
+      self: { id: self },
+      placement: { leaders: new Map(led), addresses: new Map() },
+      desired: parseDesired('roles: {slurm: {}}', 'test'),
+      nodes: [],
+      groups: {},
+      secrets: { of: () => ({ without: '', earlier: [] }) },
+    } as unknown as LocalView
+    // Agents of earlier releases digest the shared data too, and must get the same result.
+    assert.equal('cluster_os_is_leader' in sharedData(work, view.placement), false)
+    return localData(work, view).localData?.['cluster_os_is_leader']
+  }
+  assert.equal(dataOf('slurm', 'a', 'a'), true)
+  assert.equal(dataOf('slurm', 'b', 'a'), false)
+  assert.equal(dataOf('slurm', 'a'), false)
+  assert.equal(dataOf('users', 'a'), undefined)
 })
 
 test.run()
