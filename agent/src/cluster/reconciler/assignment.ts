@@ -62,6 +62,8 @@ export interface PlayStatus {
   readonly reasons?: readonly string[]
   /** Digest of what coordinator and member must agree on. There is none during an upgrade. */
   readonly agreement?: string
+  /** The play is not expected to read the members, so the two may differ on those. */
+  readonly ignoresMembers?: boolean
 }
 
 /** The role's status on this node. Only its coordinator has the fields from `token` on. */

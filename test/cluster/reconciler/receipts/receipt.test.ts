@@ -46,4 +46,17 @@ test('it is void after a play that was interrupted or failed', () => {
   assert.deepEqual(receipt.reasons(INPUTS), ['retry'])
 })
 
+test('a play ignores the members if the last did, and only its variables have changed', () => {
+  assert.equal(receipt.ignoresMembers(INPUTS), false)
+  for (const reads of [undefined, ['members'], ['cluster_os_groups'], ['group_names']]) {
+    play(reads)
+    assert.equal(receipt.ignoresMembers(INPUTS), false, String(reads))
+  }
+  play(['cluster_os_users'])
+  assert.ok(receipt.ignoresMembers({ ...OTHERS, vars: '1', drift: '1', 'periodic check': '1' }))
+  for (const name of ['files', 'vars', 'leadership', 'this node', 'group_names']) {
+    assert.equal(receipt.ignoresMembers({ ...INPUTS, [name]: '2' }), false, name)
+  }
+})
+
 test.run()

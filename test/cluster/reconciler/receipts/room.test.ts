@@ -1,5 +1,6 @@
 // A change starts the plays that have read it, and no others. Counted in a simulated room.
 import assert from 'node:assert/strict'
+import { isAgreed } from '../../../../agent/src/cluster/reconciler/receipts/inputs.ts'
 import { suite } from '../../../harness.ts'
 import { seed as SEED } from '../../../seed.ts'
 import { LEADER, ROLES, Room } from './room.ts'
@@ -124,6 +125,28 @@ test('during an upgrade, rounds are for all members', async () => {
   await room.after(() => room.set(['n1'], { agentDigest: 'older' }))
   assert.equal(room.rounds, ROLES.length)
   assert.equal(room.scheduler.work('users')?.isDueOnly, undefined)
+})
+
+test('different lists of members hold up only the plays that read them', async () => {
+  const room = await converged(3)
+  const offers = new Map(ROLES.map((role) => [role, room.status(LEADER, role).agreement]))
+  const accepted = (id: string) =>
+    ROLES.filter((role) => isAgreed(room.status(id, role), offers.get(role)))
+  room.set(['n2'], { state: 'dead' })
+  assert.deepEqual(accepted('n1'), ['shared', 'slurm', 'users'])
+  assert.deepEqual(accepted(LEADER), ['shared', 'users'])
+  room.isLeaderReady = false
+  assert.deepEqual(accepted('n1'), ['shared', 'users'])
+  room.users.push('a version that the coordinator lacks')
+  assert.deepEqual(accepted('n1'), [])
+})
+
+test('during an upgrade no agreement counts, so that all releases compare the basis', async () => {
+  const room = await converged(3)
+  const { agreement } = room.status(LEADER, 'users')
+  room.set(['n2'], { agentDigest: 'older' })
+  assert.equal(room.status(LEADER, 'users').agreement, undefined)
+  assert.equal(isAgreed(room.status('n1', 'users'), agreement), false)
 })
 
 test.run()

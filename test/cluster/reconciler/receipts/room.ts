@@ -140,10 +140,14 @@ export class Room {
     for (const role of ROLES) this.leases.lose(role, 0)
   }
 
+  status(id: string, role: string): ReturnType<NodeReceipts['status']> {
+    return (this.nodes.get(id) as Node).receipts.status(this.#work(id, role))
+  }
+
   /** `NODE ROLE` of the plays that are still needed. */
   get outdated(): string[] {
-    return [...this.nodes.values()].flatMap(({ id, receipts }) =>
-      ROLES.filter((role) => receipts.status(this.#work(id, role)).reasons.length > 0).map(
+    return [...this.nodes.values()].flatMap(({ id }) =>
+      ROLES.filter((role) => this.status(id, role).reasons.length > 0).map(
         (role) => `${id} ${role}`,
       ),
     )
@@ -258,7 +262,7 @@ export class Room {
     this.visits.push(`${id} ${role}`)
     if (role === 'slurm') this.voided.delete(id)
     if (this.voidedLate.delete(id)) this.voided.add(id)
-    const { inputs, reasons } = receipts.status(this.#work(id, role))
+    const { inputs, reasons } = this.status(id, role)
     if (reasons.length === 0) return true
     const basis = JSON.stringify(inputs)
     if (activeBackoff(node.history, role, basis, this.clock.wall())) return false

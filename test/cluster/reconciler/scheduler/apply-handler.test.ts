@@ -126,6 +126,12 @@ test('another view is refused without a unit, and the same is passed on to the u
   assert.match(await read(act({ agreement: 'same', pressing: true })), / --agreed v1 --pressing$/m)
 })
 
+test('a play that ignores the members starts although the coordinator has others', async () => {
+  state = { ...CURRENT, agreement: 'ours.role', ignoresMembers: true, reasons: ['drift'] }
+  assert.match(await read(act({ agreement: 'theirs.other' })), /"differs"/)
+  assert.match(await read(act({ agreement: 'theirs.role' })), / --agreed v1$/m)
+})
+
 const starts = async (own: typeof state, ask: Head = {}): Promise<boolean> => {
   state = { ...CURRENT, ...own }
   return !(await read(act({ agreement: 'same', ...ask }))).includes('"settled"')

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { tunnelHosts } from '../../node/live-inventory.ts'
 import { isPresent, type MemberView } from '../../node/member-view.ts'
-import type { PlaybookView, RoleSpec } from '../assignment.ts'
+import type { PlaybookView, PlayStatus, RoleSpec } from '../assignment.ts'
 
 /** Digests by name. */
 export type Inputs = Readonly<Record<string, string>>
@@ -82,9 +82,32 @@ export function roleInputs(work: RoleSpec & PlaybookView, { self, works }: Clust
   })
 }
 
-/** What a coordinator and a member must agree on before a play. */
-export const agreementOf = (work: RoleSpec & PlaybookView, inventory: Inputs): string =>
-  digestOf([work.version, work.data, inventory['members'], inventory['cluster_os_peers']])
+/** What a coordinator and a member compare before a play: `ALL.ROLE`, with and without members. */
+export function agreementOf(work: RoleSpec & PlaybookView, inventory: Inputs): string {
+  const role = digestOf([work.version, work.data])
+  return `${digestOf([role, inventory['members'], inventory['cluster_os_peers']])}.${role}`
+}
+
+/** Whether a member accepts the coordinator's agreement. */
+export function isAgreed({ agreement, ignoresMembers }: PlayStatus, offered: unknown): boolean {
+  if (agreement === undefined || typeof offered !== 'string') return false
+  return agreement === offered || (ignoresMembers === true && roleOf(agreement) === roleOf(offered))
+}
+
+const roleOf = (agreement: string): string => agreement.slice(agreement.indexOf('.') + 1)
+
+/** The inputs that depend on which members this node knows. */
+export const MEMBER_INPUTS = [
+  'members',
+  'groups',
+  'group_names',
+  'cluster_os_peers',
+  'cluster_os_service_addresses',
+  'cluster_os_hosts',
+  'cluster_os_groups',
+  'cluster_os_departed',
+  'cluster_os_published',
+]
 
 const VARIABLE = /^(?:cluster_os_|group_names$|groups$|members$)/
 

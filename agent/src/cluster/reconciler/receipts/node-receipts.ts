@@ -69,7 +69,8 @@ export class NodeReceipts {
     const inputs = receipt.withMarks({ ...inventory, ...roleInputs(work, cluster), ...lacking })
     // Another release may compute it in another way.
     const agreed = isUpgrading(cluster.members) ? {} : { agreement: agreementOf(work, inventory) }
-    return { inputs, reasons: receipt.reasons(inputs), ...agreed }
+    const reasons = receipt.reasons(inputs)
+    return { inputs, reasons, ignoresMembers: receipt.ignoresMembers(inputs), ...agreed }
   }
 
   take(work: Work, progress: Progress): void {

@@ -3,7 +3,7 @@
 import type { Clock } from '../../../shared/sys/clock.ts'
 import type { Progress } from '../../client/requests.ts'
 import type { RoleReport } from '../../node/published.ts'
-import { type Inputs, isAlwaysRead } from './inputs.ts'
+import { type Inputs, isAlwaysRead, MEMBER_INPUTS } from './inputs.ts'
 
 /** Reasons for a play that no variable shows. Each is an input that counts up. */
 export type Mark = 'drift' | 'periodic check' | 'not ready'
@@ -78,6 +78,18 @@ export class Receipt {
       (name) => before[name] !== inputs[name] && (isAlwaysRead(name) || (reads?.has(name) ?? true)),
     )
     return this.#isOpen && changed.every(isSuspicion) ? ['unfinished play'] : changed
+  }
+
+  /**
+   * Whether the next play can be expected not to read the members. New files, settings or
+   * leadership may take it to other tasks. If it does read them, its receipt corrects it later.
+   */
+  ignoresMembers(inputs: Inputs): boolean {
+    const { reads, inputs: before } = this.#last ?? {}
+    if (reads === undefined || MEMBER_INPUTS.some((name) => reads.has(name))) return false
+    // The play's `hosts` depend on this node's groups, although that counts as no read.
+    if (before?.['group_names'] !== inputs['group_names']) return false
+    return this.reasons(inputs).every((reason) => isSuspicion(reason) || !isAlwaysRead(reason))
   }
 
   /** Records a play's progress. `inputs` are the current ones. */

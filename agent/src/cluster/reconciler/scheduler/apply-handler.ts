@@ -13,6 +13,7 @@ import { hasReceipts, type Work } from '../assignment.ts'
 import { unreportedFile } from '../backoff.ts'
 import type { Counters } from '../counters.ts'
 import { differs } from '../input-digest.ts'
+import { isAgreed } from '../receipts/inputs.ts'
 import type { Receipt } from '../receipts/receipt.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
@@ -126,7 +127,7 @@ async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   if (known !== undefined) return void lane.write(`${JSON.stringify(known)}\n`)
   // Without an agreement the unit compares the input digest, which must not grow stale in the
   // queue.
-  const version = isAgreed(call, work) ? work?.version : undefined
+  const version = work && isAgreed(work, ask['agreement']) ? work.version : undefined
   const isQueued = version !== undefined && !isCheck && token.role !== MESH
   const unwanted = whenUnwanted(call)
   const endTurn = isQueued ? await port.queue.enter(work?.isTakeover === true, unwanted) : undefined
@@ -139,9 +140,6 @@ async function act(call: CoordinatorCall, port: Parts): Promise<void> {
     removeFile(unreportedPath(call, port))
 }
 
-const isAgreed = ({ ask }: CoordinatorCall, work: Work | undefined): boolean =>
-  work?.agreement !== undefined && work.agreement === ask['agreement']
-
 function answerWithoutUnit(call: CoordinatorCall, port: Parts, work: Work): ApplyEvent | undefined {
   const { agreement, play, more, check, pressing } = call.ask
   const { role, waiting, reasons } = work
@@ -150,7 +148,7 @@ function answerWithoutUnit(call: CoordinatorCall, port: Parts, work: Work): Appl
   if (typeof agreement !== 'string' || work.agreement === undefined) {
     return port.refusals.of(work, String(call.ask['basis']))
   }
-  if (!isAgreed(call, work)) return differs(work.agreement, agreement)
+  if (!isAgreed(work, agreement)) return differs(work.agreement, agreement)
   // One play of several may read what another has done elsewhere.
   const isOnlyPlay = play === 0 && more !== true && work.service?.isSerialStrict !== true
   if (!isOnlyPlay || check === true || pressing === true || hasUnreported(call, port))
