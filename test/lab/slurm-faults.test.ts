@@ -139,6 +139,8 @@ test('the controller of a machine that was suspended does no harm when it wakes'
   const next = await cluster.leaderOf('slurm')
   await finishQueue(cluster, ids, 'paused')
   await $`docker unpause ${leader.container}`
+  // Its guard sees the deadline only now.
+  await untilThere(leader, '! systemctl -q is-active slurmctld')
   await assertBack(leader, next, ids, 'paused')
 })
 
