@@ -150,6 +150,9 @@
     mode: '0644'
   register: mesh_unit
 
+- import_tasks: ../lib/enable.yml
+  vars: {enable_units: [cos0.service]}
+
 # A unit that it has never seen systemd reads by itself. One whose interface somebody has deleted,
 # taken down or left without addresses is still active for it.
 - name: Bring cos0 up
@@ -158,12 +161,6 @@
     state: "{{ 'restarted' if mesh_is_broken else 'started' }}"
     daemon_reload: "{{ mesh_unit is changed and not mesh_is_new }}"
   register: mesh_service
-
-# Afterwards, as it has systemd read all its units anew: more work than all other tasks together.
-- name: Enable cos0 at boot
-  systemd:
-    name: cos0.service
-    enabled: true
 
 # Somebody may have changed the tunnels and not the file.
 - name: Compare the tunnels with the file

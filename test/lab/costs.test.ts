@@ -69,39 +69,38 @@ for (const size of [3, 10]) {
     for (const node of cluster.up) cost.assert('visits', node, [])
   })
 
-  test(`${size} nodes: one more starts no play and no visit on a worker`, async () => {
-    const old = await workers()
+  test(`${size} nodes: one more starts no play and no visit on the others`, async () => {
+    const old = [...cluster.up]
     const cost = await costOf(cluster, () => grow(size + 1))
     for (const node of old) {
       cost.assert('plays', node, [])
       cost.assert('visits', node, [])
     }
+    const reloads = await cluster.up.at(-1)?.read("journalctl _PID=1 | grep 'Reload requested'")
+    assert.ok(reloads !== undefined && reloads.split('\n').length <= 3, reloads)
   })
 
-  test(`${size} nodes: a worker that is taken for dead and returns concerns SLURM's leader alone`, async () => {
+  test(`${size} nodes: a worker that is taken for dead and returns starts no play`, async () => {
     const { container, name } = cluster.up.at(-1) as TestNode
     const leader = await cluster.leaderOf('slurm')
     const cost = await costOf(cluster, async () => {
       await $`docker pause ${container}`
-      await untilThere(leader, `grep -q '^${name} down' /etc/slurm/absent-nodes`)
+      await untilThere(leader, `sinfo -h -n ${name} -o %E | grep 'cluster-os: down'`)
       await $`docker unpause ${container}`
+      await untilThere(leader, `sinfo -h -p all -n ${name} -o %E | grep -x none`)
       await untilListed(cluster.up.length)
     })
-    for (const node of cluster.up)
-      cost.assert('plays', node, node === leader ? ['slurm', 'slurm'] : [])
+    for (const node of cluster.up) cost.assert('plays', node, [])
   })
 
-  test(`${size} nodes: the death of SLURM's leader is at most two plays of slurm`, async () => {
+  test(`${size} nodes: the death of SLURM's leader starts no play on a worker`, async () => {
     await cluster.ready('slurm', ({ copies }) => copies === 3)
     const leader = await cluster.leaderOf('slurm')
     const cost = await costOf(cluster, async () => {
       await cluster.kill(leader)
       await cluster.ready('slurm', (service) => service.leader !== leader.name)
     })
-    for (const node of await workers()) {
-      const plays = cost.roles('plays', node).filter((role) => role !== 'accounting')
-      assert.match(plays.join(), /^slurm(,slurm)?$/, JSON.stringify(cost.counts))
-    }
+    for (const node of await workers()) cost.assert('plays', node, [])
     const successor = await cluster.leaderOf('slurm')
     assert.equal(await successor.read('systemctl show -P NRestarts slurmctld'), '0')
     await successor.read(`runuser -l user${size} -c 'srun true'`)
