@@ -15,7 +15,7 @@ import heal_queue
 from changes import connections
 from cluster_os.system import Failure, read_text, run, succeeds, write_file
 from home_files import is_skeleton
-from system import NAME, STATE, enable, read_settings, wait_until
+from system import NAME, STATE, read_settings, set_enabled, wait_until
 from view import ADDRESS, View, Volume, matches
 
 UNIT = "glusterd.service"
@@ -215,12 +215,13 @@ def is_healed(volume: Volume) -> bool:
 def start_server(view: View) -> None:
     Path(view.brick_folder).mkdir(mode=0o700, parents=True, exist_ok=True)
     write_file(SERVING, "")
-    enable(UNIT)
+    set_enabled(UNIT)
     run("systemctl", "start", UNIT, timeout=150)
 
 
 def stop_server() -> None:
-    run("systemctl", "disable", "--now", UNIT, timeout=330)
+    set_enabled(UNIT, False)
+    run("systemctl", "stop", UNIT, timeout=330)
 
 
 def retire() -> None:

@@ -29,9 +29,9 @@ def is_active(unit: str) -> bool:
     return run("systemctl", "show", "-P", "ActiveState", unit).strip() in ("active", "activating")
 
 
-def enable(unit: str) -> None:
+def set_enabled(unit: str, is_enabled: bool = True) -> None:
     """Without the reload of systemd, which takes seconds."""
-    run("env", "SYSTEMD_OFFLINE=1", "systemctl", "enable", unit)
+    run("env", "SYSTEMD_OFFLINE=1", "systemctl", "enable" if is_enabled else "disable", unit)
 
 
 def wait_until(condition: Callable[[], object], timeout: float) -> bool:

@@ -8,7 +8,7 @@ import leases
 from changes import connections, firewall_generation, run_if_changed
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, invocation, read_text, run, succeeds
-from system import MOUNT, NAME, RUN, STATE, enable, wait_until
+from system import MOUNT, NAME, RUN, STATE, set_enabled, wait_until
 from view import View, Volume
 
 MOUNT_UNIT = f"cluster-os-{NAME}.service"
@@ -35,7 +35,7 @@ def is_guarded() -> bool:
 
 
 def guard() -> None:
-    enable(GUARD_UNIT)
+    set_enabled(GUARD_UNIT)
     run("systemctl", "restart", GUARD_UNIT)
 
 
@@ -106,7 +106,7 @@ def mount() -> None:
     """The unit keeps trying, so a server that is away is no failure."""
     if not is_mounted():
         MOUNT.mkdir(mode=0o755, exist_ok=True)
-    enable(MOUNT_UNIT)
+    set_enabled(MOUNT_UNIT)
     run("systemctl", "restart", MOUNT_UNIT)
 
 
