@@ -15,6 +15,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import {
   buildBundle,
@@ -25,6 +26,7 @@ import {
   unpackBundle,
 } from '../../../agent/src/cluster/bundles/bundle.ts'
 import { publicKeyOf } from '../../../agent/src/cluster/identity/keys.ts'
+import { suite as crypto } from '../../../agent/src/cluster/protocol/crypto/suite.ts'
 import { type ClusterError, formatWhere, type Where } from '../../../agent/src/shared/errors.ts'
 import { writeTreeDurably } from '../../../agent/src/shared/sys/directory-tree.ts'
 import { suite } from '../../harness.ts'
@@ -194,6 +196,14 @@ test('a signature is for one cluster, by whoever was an operator when it was mad
   assert.ok(!isSignedFor(bundle, CLUSTER, () => false))
   assert.ok(!isSignedFor(bundle, new Uint8Array(32).fill(3), isOperator))
   assert.ok(!isSignedFor(readBundle(buildBundle(roleFolder())), CLUSTER, isOperator))
+})
+
+test('a signature is verified once, however often the agent asks', () => {
+  const bundle = readBundle(signBundle(buildBundle(roleFolder()), HAND, DATE))
+  const verify = mock.method(crypto, 'verify')
+  for (const _ of [1, 2, 3]) assert.ok(isSignedFor(bundle, CLUSTER, () => true))
+  verify.mock.restore()
+  assert.equal(verify.mock.callCount(), 1)
 })
 
 test('who signs again takes the place of the first, and the files stay as they are', () => {

@@ -104,6 +104,9 @@ export function signBundle(bytes: Uint8Array, operator: SigningKey, dateS: numbe
   return withHeader(signHeader(header, operator, dateS), packed)
 }
 
+/** The cluster for which each header's signature is valid. The agent asks on every change. */
+const VERIFIED = new WeakMap<Header, Uint8Array>()
+
 /** `isOperator`: whether a key was an operator's at that date, and is not revoked. */
 export function isSignedFor(
   { header }: Pick<Bundle, 'header'>,
@@ -111,7 +114,9 @@ export function isSignedFor(
   isOperator: (key: Uint8Array, dateS: number) => boolean,
 ): boolean {
   const { signature } = header
-  if (signature === undefined || !isHeaderSigned(header, clusterId)) return false
+  if (signature === undefined) return false
+  if (VERIFIED.get(header) !== clusterId && !isHeaderSigned(header, clusterId)) return false
+  VERIFIED.set(header, clusterId)
   return isOperator(signature.operator, signature.dateS)
 }
 
