@@ -25,6 +25,13 @@ test('a new cluster becomes healthy, and status names the hub', async () => {
   assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })
 
+test('a new node has reloaded systemd at most three times', async () => {
+  for (const node of lab.nodes) {
+    const reloads = await node.read("journalctl _PID=1 | grep 'Reload requested'")
+    assert.ok(reloads.split('\n').length <= 3, reloads)
+  }
+})
+
 portTests(test, lab)
 environmentTests(test, lab)
 dumpTests(test, lab)
