@@ -1,4 +1,4 @@
-// `make bench SUITE=kubernetes`: founding; then notebooks, a server's death and the idle agent, with
+// `make bench SUITE=kubernetes`: founding; then a server's death and the idle agent, with
 // all services on.
 //
 //   node test/bench/kubernetes/bench.ts ROUNDS ROWS [--write]
@@ -8,7 +8,7 @@ import { Environments } from '../../lab/environments.ts'
 import { converge, podNodes } from '../../lab/kubernetes.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { until } from '../../lab/wait.ts'
-import { isChosen, type Pair, type Row, runRows, timed } from '../ratios.ts'
+import { isChosen, type Pair, type Row, runRows } from '../ratios.ts'
 import { median } from '../report.ts'
 import { failover } from '../slurm/failover.ts'
 import { founding } from './founding.ts'
@@ -17,7 +17,6 @@ const SERVICES =
   'users slurm accounting shared environments tools kubernetes jupyterhub monitoring system'.split(
     ' ',
   )
-const BIN = '$(echo /opt/cluster-os/envs/role.jupyter/*/bin)'
 const IDLE_S = 120
 const MOVED_MS = 900_000
 
@@ -26,19 +25,6 @@ const nodes = cluster.started.nodes as [TestNode, TestNode, TestNode]
 const [first, , last] = nodes
 let operator: Environments
 let founded: Pair
-
-async function notebook(where: string): Promise<Pair> {
-  const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
-  const { stderr } = await last.sh(`${BIN}/python -IB ${script} demo ${where} pass`)
-  const lab = `${BIN}/jupyter-lab --no-browser --port 8899 --LabApp.news_url=None --LabApp.extension_manager=readonly`
-  const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory ~demo ${lab}`
-  const peer = await timed(
-    last,
-    `${start}; until busybox wget -qO- http://127.0.0.1:8899/api 2>&-; do sleep 0.1; done`,
-  )
-  await last.read('systemctl stop by-hand')
-  return [Number(stderr), peer]
-}
 
 /** The peer's pod tolerates our taint, so only Kubernetes' own defaults move it. */
 async function death(): Promise<Pair> {
@@ -124,8 +110,6 @@ function compare(): NonNullable<typeof compared> {
   return compared
 }
 
-const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 2 } as const
-
 const ROWS: readonly Row[] = [
   {
     id: 'ready',
@@ -135,13 +119,6 @@ const ROWS: readonly Row[] = [
     target: 1.5,
     measure: async () => founded,
   },
-  {
-    id: 'pod',
-    title: 'a notebook starts in a pod',
-    measure: () => notebook('kubernetes'),
-    ...BY_HAND,
-  },
-  { id: 'job', title: 'a notebook starts in a job', measure: () => notebook('slurm'), ...BY_HAND },
   {
     id: 'death',
     title: 'a server dies, until its pod runs elsewhere',
@@ -191,7 +168,7 @@ try {
   await operator.addPacked('role.jupyter', 'role.vscode', 'role.tools')
   await operator.operate('user add demo')
   await converge(last)
-  await runRows('## Kubernetes and notebooks', ROWS)
+  await runRows('## Kubernetes', ROWS)
 } finally {
   await cluster.started.remove()
 }
