@@ -4,3 +4,4 @@
   shell: | # noqa command-instead-of-module
     outdated=$(systemctl show --all -P NeedDaemonReload {{ reload_units | map('quote') | join(' ') }}) || outdated=yes
     case $outdated in *yes*) systemctl daemon-reload ;; esac
+  changed_when: true
