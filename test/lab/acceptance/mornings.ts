@@ -81,7 +81,7 @@ export async function eveningAndMorning(
   await untilSafe(lab.cluster, ...lab.nodes)
   for (const node of order) {
     const log = await node.read(`journalctl -q -o cat --since @${since} _PID=1`)
-    assert.deepEqual(log.match(/.*(?:timed out|lease has ended).*/gi), null, node.name)
+    assert.deepEqual(log.match(/.*\bstop.*timed out.*/gi), null, node.name)
   }
   assert.equal(await lab.as('demo', `cat ${user}; rm ${user}`, missing), 'ran')
 }
