@@ -1,19 +1,17 @@
 - name: Read the settings
   role_settings: {}
 
-- name: Plan the accounts
+- name: Work out how long records stay
   command:
     argv: ["{{ accounting_program }}", plan]
-    stdin: "{{ accounting_settings | combine(role_settings) | to_json }}"
+    stdin: "{{ accounting_settings | combine({'users': {}}) | to_json }}"
   register: accounting_planned
   check_mode: false
   changed_when: false
 
 - name: Read how SLURM is set up on this node
-  shell: |
-    if grep -qs proctrack/cgroup /etc/slurm/node.conf; then echo cgroup; else echo linux; fi
-    if grep -qs ^AccountingStorageType /etc/slurm/accounting.conf; then echo connected; fi
-  register: accounting_node
+  shell: if grep -qs proctrack/cgroup /etc/slurm/node.conf; then echo cgroup; else echo linux; fi
+  register: accounting_gather
   check_mode: false
   changed_when: false
 
@@ -50,43 +48,18 @@
   template: {src: slurmdbd.conf.j2, dest: /etc/slurm/slurmdbd.conf, owner: slurm, group: slurm, mode: '0600'}
   notify: Reload slurmdbd
 
-- name: Write the accounts and their limits
+- name: Write the limits for the controller
   copy:
-    content: "{{ accounting_plan | combine({'has_users': accounting_has_users}) | to_nice_json }}\n"
+    content: "{{ accounting_settings | combine(accounting_connection) | to_nice_json }}\n"
+    dest: /etc/cluster-os-accounting/settings.json
+    mode: '0644'
+
+# After a downgrade, slurmdbd's unit reads this file, and would delete the users that it lacks.
+- name: Keep an earlier release from applying old accounts
+  copy:
+    content: "{{ {'version': 1, 'cluster_id': accounting_plan.cluster_id, 'has_users': false, 'unknown': []} | to_json }}\n"
     dest: /etc/cluster-os-accounting/plan.json
     mode: '0644'
 
 - name: Install seff
   copy: {src: seff, dest: /usr/local/bin/seff, mode: '0755'}
-
-- name: Apply the changes to the units
-  meta: flush_handlers
-
-- name: Update the accounts in the database
-  command: runuser -u slurm -- {{ accounting_program }} sync
-  register: accounting_synced
-  changed_when: accounting_synced.stdout != ''
-  when: cluster_os_is_leader and cluster_os_leader_ready
-
-# slurmctld needs slurmdbd and the accounts once. From then on it has a copy of them. A node
-# that is connected does not read the leader's state, so a new leader starts no play there.
-- name: Connect SLURM to the database
-  when: "'connected' in accounting_node.stdout_lines or cluster_os_leader_ready"
-  block:
-    - name: Write the default time of users with a lower maximum
-      copy:
-        content: "{% for line in accounting_plan.default_times %}{{ line }}\n{% endfor %}"
-        dest: /etc/slurm/default-times
-        mode: '0644'
-
-    - name: Write SLURM's accounting settings
-      template: {src: accounting.conf.j2, dest: /etc/slurm/accounting.conf, mode: '0644'}
-      notify: Reconfigure SLURM
-
-    - name: Apply the changes to SLURM
-      meta: flush_handlers
-
-    - name: Have the controller look up new users
-      command: /usr/local/sbin/cluster-os-slurm controller-users
-      register: accounting_looked_up
-      changed_when: accounting_looked_up.stdout != ''

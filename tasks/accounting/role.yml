@@ -5,10 +5,8 @@ selftest: {rows: [accounting]}
 remove: remove.yml
 after: [users, slurm]
 users: true
-ready: ready
-publish: publish
+controller: cluster-os-accounting
 mesh_ports: [6819/tcp]
-recheck_on: [/run/cluster-os-accounting, /etc/slurm/accounting.conf, munge.service]
 hooks: {backup: hooks/backup, maintenance: hooks/maintenance}
 
 leader_units: [cluster-os-accounting-db.service, slurmdbd.service, cluster-os-accounting-dump.timer]

@@ -1,5 +1,6 @@
 # SLURM's accounting, fair share and limits: docs/operate/slurm.md. Every node gets slurmdbd and
-# MariaDB, and the agent starts them on the role's leader. Variables: vars.yml.
+# MariaDB, and the agent starts them on the role's leader. The controller creates the accounts and
+# connects SLURM. Variables: vars.yml.
 - name: Accounting
   hosts: all
   become: true
@@ -20,6 +21,3 @@
 
     - name: Reload slurmdbd
       command: systemctl try-reload-or-restart --no-block slurmdbd.service # noqa command-instead-of-module
-
-    - name: Reconfigure SLURM
-      command: /usr/local/sbin/cluster-os-slurm reconfigure

@@ -68,10 +68,9 @@ test('upgrade keeps the job, the home, the account and the login', async () => {
   assert.equal(await askHub(node, await askHub(node)), 'demo')
 })
 
-test('after it, a new user starts only the roles users and accounting', async () => {
+test('after it, a new user starts no play of accounting', async () => {
   const cost = await costOf(cluster, () => home.signed(ROOT, 'user', 'add', 'ann', '--wait'))
-  for (const node of cluster.up)
-    assert.match(cost.roles('plays', node).join(), /^(accounting,)?(site,)?users$/)
+  for (const node of cluster.up) assert.match(cost.roles('plays', node).join(), /^(site,)?users$/)
   await assertNothingPending(cluster.first)
 })
 

@@ -8,6 +8,12 @@ from cluster_os import system
 SETTINGS = Path("/etc/cluster-os-accounting")
 STATE = Path("/var/lib/cluster-os-accounting")
 RUN = Path("/run/cluster-os-accounting")
+# The folder that follows the leader. Version 1 is a gzipped SQL dump and the token.
+DUMP = STATE / "dump/slurm-v1.sql.gz"
+# Has the reason while dumps fail.
+DUMP_FAILURE = RUN / "dump-failure"
+# Work whose inputs have not changed is repeated after this time, to repair drift.
+REPAIR_S = 900
 
 
 def run(argv: Sequence[str], text: str = "") -> str:

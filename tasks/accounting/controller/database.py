@@ -17,11 +17,9 @@ from typing import IO
 
 from cluster_os.system import Failure, commit, read_text
 
-from .common import RUN, SETTINGS, STATE, last_line, run, write
+from .common import DUMP, DUMP_FAILURE, RUN, SETTINGS, STATE, last_line, run, write
 
 DATABASE = STATE / "db"
-# The folder that follows the leader. Version 1 is a gzipped SQL dump and the token.
-DUMP = STATE / "dump/slurm-v1.sql.gz"
 DUMP_TOKEN = STATE / "dump/token"
 OWN_TOKEN = DATABASE / "cluster-os-token"
 # Exists from a load until slurmctld has sent what the dump lacked.
@@ -93,9 +91,9 @@ def dump(is_urgent: bool) -> None:
             write_dump()
             next_due = started + PAUSE_FACTOR * (time.monotonic() - started)
             write(RUN / "dumped", f"{position} {next_due}")
-        (RUN / "dump-failure").unlink(missing_ok=True)
+        DUMP_FAILURE.unlink(missing_ok=True)
     except (Failure, OSError) as error:
-        write(RUN / "dump-failure", f"{error}\n")
+        write(DUMP_FAILURE, f"{error}\n")
         raise
 
 

@@ -38,6 +38,17 @@ class Plan(TypedDict):
     unknown: list[str]
 
 
+class Outcome(TypedDict):
+    """Of applying a plan to the database."""
+
+    # The commands of sacctmgr that took effect.
+    done: list[str]
+    # Why an account or a limit is still missing.
+    problem: str
+    # False also while SLURM refuses a removal.
+    is_finished: bool
+
+
 def limit_of(value: int | str) -> int | None:
     return None if value == "unlimited" else int(value)
 

@@ -11,7 +11,7 @@ from cluster_os.system import Failure, read_text
 from . import accounts, database
 from .accounts import Listing, Row
 from .common import RUN, last_line, run, write
-from .plan import Plan
+from .plan import Outcome, Plan
 
 START_LIMIT_S = 1500
 ASSOCIATION = ["Fairshare", "GrpJobs", "GrpTRES", "MaxWall", "QOS", "DefaultQOS"]
@@ -79,8 +79,7 @@ class Slurmdbd:
             has_gpus={"Type": "gres", "Name": "gpu"} in self.rows("tres", "Type", "Name"),
         )
 
-    def sync(self, plan: Plan) -> tuple[list[str], bool]:
-        """Returns the commands that took effect, and whether nothing is left for a later try."""
+    def sync(self, plan: Plan) -> Outcome:
         tried: list[str] = []
         errors = ""
         for _ in range(PASSES + 1):
@@ -94,14 +93,15 @@ class Slurmdbd:
             text = "\n".join([*commands, "quit\n"])
             ended = subprocess.run(self.sacctmgr, input=text, capture_output=True, text=True)
             errors += ended.stderr
-        if added:
-            failure = f"sacctmgr could not {added[0]}: {last_line(errors)}"
-            write(RUN / "waiting", f"{failure}\n")
-            raise Failure(failure)
         limits = [*plan["accounts"].values(), *(user["limits"] for user in plan["users"].values())]
-        is_waiting = not found.has_gpus and any(each.get("gpus") is not None for each in limits)
-        write(RUN / "waiting", "the GPU limits wait for slurmctld\n" if is_waiting else "")
-        return [each for each in tried if each not in removed], not removed and not is_waiting
+        problem = ""
+        if added:
+            problem = f"sacctmgr could not {added[0]}: {last_line(errors)}"
+        elif not found.has_gpus and any(each.get("gpus") is not None for each in limits):
+            problem = "the GPU limits wait for slurmctld"
+        left = {*added, *removed}
+        done = [each for each in tried if each not in left]
+        return {"done": done, "problem": problem, "is_finished": not left and not problem}
 
     def close_lost_jobs(self) -> None:
         """Ends the records of jobs that slurmctld no longer knows, which would run forever."""

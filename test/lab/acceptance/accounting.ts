@@ -66,14 +66,20 @@ export function dumpTests(test: Suite, lab: ServicesLab): void {
     assert.match(config, /^PurgeJobAfter += 397 days.*^PurgeStepAfter += 397 days/ms)
   })
 
-  test('a failed dump shows in the probe, and clears once the dump is current', async () => {
+  test('a failed dump shows in status, and clears once the dump is current', async () => {
     const leader = await lab.cluster.leaderOf('accounting')
     const [role, run] = ['/usr/share/cluster-os/tasks/accounting', '/run/cluster-os-accounting']
     const dump = `runuser -u slurm -- ${role}/cluster-os-accounting dump`
-    const { stdout } = await leader.sh(`${dump}; mv ${run}/db.sock ${run}/away; ${dump}
-      ${role}/ready; mv ${run}/away ${run}/db.sock`)
-    assert.match(stdout, /^the job history is not being copied: mariadb: ERROR 2002/)
-    await untilThere(leader, `sleep 1; ${role}/ready`)
+    const warning = 'the job history is not being copied: mariadb: ERROR 2002'
+    await leader.sh(`${dump}; mv ${run}/db.sock ${run}/away; ${dump}`)
+    try {
+      await leader.read('cluster-os role accounting refresh')
+      await untilThere(leader, `sleep 1; cluster-os status | grep '${warning}'`)
+    } finally {
+      await leader.read(`mv ${run}/away ${run}/db.sock`)
+    }
+    await untilThere(leader, `sleep 1; ! cluster-os status | grep 'is not being copied'`)
+    await lab.cluster.ready('accounting')
   })
 }
 

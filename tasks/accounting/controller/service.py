@@ -1,0 +1,64 @@
+"""The controller. It makes the plan from the playbook's settings and the view's users. The leader
+applies it to the database, and every node to SLURM's files."""
+
+from pathlib import Path
+
+from cluster_os.controller import Controller
+from cluster_os.system import Failure, Waiting, read_json
+from cluster_os.view import Values, View
+
+from .common import SETTINGS
+from .connection import Connection, is_connected
+from .leader import Leader
+from .plan import make_plan
+
+# It exists only on the leader. slurmdbd's unit wakes the controller when it starts and stops.
+LEADING = Path("/run/cluster-os-leader/accounting")
+# A wait is checked without SLURM's programs. A failure is retried with them.
+WAITING_RETRY_S, FAILURE_RETRY_S = 2, 10
+
+
+def is_served(view: View) -> bool:
+    others = [node for node in view.nodes.values() if node.is_up and node.id != view.me.id]
+    return any(node.values.get("serves") is True for node in others)
+
+
+class Accounting(Controller):
+    def __init__(self) -> None:
+        self.connection = Connection()
+        self.leader: Leader | None = None
+
+    def reconcile(self, view: View) -> None:
+        try:
+            self.follow(view)
+        except (Failure, OSError) as error:
+            self.max_retry_s = WAITING_RETRY_S if isinstance(error, Waiting) else FAILURE_RETRY_S
+            raise
+
+    def follow(self, view: View) -> None:
+        self.leader = (self.leader or Leader()) if LEADING.exists() else None
+        if self.leader:
+            self.leader.require_database()
+        # During an upgrade there are no settings yet, and the earlier release's files stay in force.
+        settings = read_json(SETTINGS / "settings.json")
+        if settings and view.users is not None and not view.paused:
+            self.apply(view, settings, view.users)
+        self.connection.check()
+        if self.leader:
+            self.leader.check()
+
+    def apply(self, view: View, settings: Values, users: list[Values]) -> None:
+        groups = {user["name"]: [group["name"] for group in user["groups"]] for user in users}
+        plan = make_plan({**settings, "users": groups})
+        if self.leader:
+            self.leader.sync(plan)
+        # slurmctld needs slurmdbd and the accounts once. From then on it has a copy of them.
+        if settings["address"] and (self.leader or is_connected() or is_served(view)):
+            self.connection.configure(plan, settings["address"], settings["gather"])
+            self.connection.look_up_users(plan)
+
+    def values(self, view: View) -> Values:
+        """The leader connects itself after its first sync, and the others follow it."""
+        if self.leader is None:
+            return {}
+        return {**self.leader.values(), "serves": bool(self.leader.started) and is_connected()}

@@ -1,0 +1,67 @@
+"""cluster-os-accounting VERB. All but `plan` run on the leader, as the user slurm."""
+
+import fcntl
+import json
+import sys
+from collections.abc import Callable
+
+from cluster_os.system import read_text
+
+from . import database
+from .common import RUN, run, write
+from .plan import CLUSTER_ID, make_plan
+from .slurmdbd import Slurmdbd
+
+
+def sync() -> None:
+    """Applies the plan on standard input, and prints the outcome as JSON."""
+    outcome = Slurmdbd().sync(json.load(sys.stdin))
+    if outcome["done"]:
+        # slurmctld holds the ids of new accounts, so the next leader must have the same.
+        database.dump(is_urgent=True)
+    print(json.dumps(outcome))
+
+
+def start() -> None:
+    slurmdbd = Slurmdbd()
+    slurmdbd.wait()
+    slurmdbd.register(CLUSTER_ID)
+
+
+def maintain() -> None:
+    try:
+        if database.LOADED.exists():
+            catch_up()
+    finally:
+        database.dump(is_urgent=False)
+
+
+def catch_up() -> None:
+    """After a load. slurmctld rereads the accounts, and resends the ends of the jobs that it has."""
+    if read_text(database.LOADED) == "":
+        run(["scontrol", "reconfigure"])
+        write(database.LOADED, "reconfigured")
+    else:
+        Slurmdbd().close_lost_jobs()
+        database.LOADED.unlink()
+
+
+VERBS: dict[str, Callable[[], None]] = {
+    "prepare": database.prepare,
+    "load": database.load,
+    "start": start,
+    "sync": sync,
+    "maintain": maintain,
+    "dump": lambda: database.dump(is_urgent=True),
+}
+
+
+def main(verb: str) -> None:
+    if verb == "plan":
+        print(json.dumps(make_plan(json.load(sys.stdin))))
+    elif verb in VERBS:
+        with (RUN / "lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            VERBS[verb]()
+    else:
+        sys.exit(f"usage: cluster-os-accounting [plan|{'|'.join(VERBS)}]")
