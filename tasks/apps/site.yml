@@ -14,13 +14,12 @@
     - name: Read the settings
       role_settings: {role: apps, others: [../lib]}
 
-    # Only the leader takes the address. On the others, this would run the play at every join.
+    # The controller compares it with the other nodes: here that would start a play at every join.
     - name: Check that the cluster's address is free
       assert:
-        that: not apps_settings.lan_address or apps_settings.lan_address not in groups.all | map('extract', hostvars, 'ansible_host')
+        that: apps_settings.lan_address != ansible_host
         fail_msg: lan_address is a node's address; it takes a free IPv4 address of the nodes' network
         quiet: true
-      when: cluster_os_is_leader
 
     - name: Create the folders
       file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
@@ -43,7 +42,7 @@
       loop: [helm, kubectl-image]
 
     - name: Write the controller's settings
-      copy: {content: "{{ apps_settings | to_json }}\n", dest: "{{ apps_state }}/settings.json", mode: '0644'}
+      copy: {content: "{{ apps_settings | to_json }}\n", dest: "{{ apps_state }}/configured.json", mode: '0644'}
   handlers:
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

@@ -20,12 +20,7 @@ apps_settings:
   lan_name: "{{ role_settings.lan_name }}"
   deleted_volume_days: "{{ role_settings.apps_deleted_volume_days }}"
   quota: "{{ apps_default_quota | combine(role_settings.apps_quota) }}"
-  users: >-
-    {%- set chosen = [] -%}
-    {%- for user in cluster_os_users if apps_user_group in user.groups | map(attribute='name') -%}
-    {%- set _ = chosen.append({'name': user.name, 'uid': user.uid, 'expires': user.expires | default('')}) -%}
-    {%- endfor -%}
-    {{ chosen }}
+  group: "{{ apps_user_group }}"
 
 # By template.
 apps_files:

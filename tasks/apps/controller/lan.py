@@ -14,8 +14,10 @@ from ipaddress import ip_address, ip_network
 from pathlib import Path
 
 from balancers import is_users
-from cluster_os.system import Failure, run, succeeds
+from cluster_os.system import Failure, Waiting, run, succeeds
+from cluster_os.view import View, read_view
 from common import PROGRAMS, Object
+from configuration import require_free
 
 # Marks the route, so that it is found again after the address has changed.
 PROTOCOL = "197"
@@ -68,8 +70,18 @@ def announce(interface: str, mac: bytes, address: str) -> None:
             time.sleep(0.5)
 
 
+def first_view() -> View:
+    """The unit may start just before the agent offers the view."""
+    while True:
+        try:
+            return read_view("apps")
+        except Waiting:
+            time.sleep(0.5)
+
+
 def hold(own: str, address: str, name: str) -> None:
     if address:
+        require_free(first_view(), address)
         interface, mac = interface_of(own, address)
         run(
             "ip",

@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import balancers
+import configuration
 import lan
 import manifests
 import ownership
@@ -15,7 +16,7 @@ import user_images
 import volumes
 from cluster_os.controller import Controller, wake
 from cluster_os.kubernetes import Client
-from cluster_os.system import Failure, Waiting, link, read_json, write_file
+from cluster_os.system import Failure, Waiting, link, write_file
 from cluster_os.view import Node, Values, View
 from common import API_FILE, FAILURES, LEFT_OUT, NAMESPACE, PROGRAMS, STATE, Object
 from namespaces import Namespaces, User
@@ -41,9 +42,12 @@ class Apps(Controller):
 
     def reconcile(self, view: View) -> None:
         FAILURES.clear()
-        settings, kubernetes = read_json(STATE / "settings.json"), view.local.get("kubernetes", {})
+        settings, kubernetes = configuration.current(view), view.local.get("kubernetes", {})
         # First, because a full disk can stop Kubernetes.
         self.warnings = self.deleted_local.expire(kept_days(settings)) if settings else []
+        if not settings:
+            raise Waiting("waiting for the users")
+        configuration.store(settings)
         prefix = view.environment("apps")
         link(PROGRAMS, Path(prefix))
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
@@ -82,6 +86,7 @@ class Apps(Controller):
         if "ctr" in kubernetes:
             self.images.sync(requests, kubernetes["ctr"], view.me.name)
         self.interval_s = 10 if FAILURES else 60
+        configuration.check_address(view)
         check_ingress(api)
 
     def listed(self, api: Client, path: str) -> list[Object]:

@@ -69,7 +69,7 @@ def test_local_volumes_expire_while_kubernetes_is_down(tmp_path, monkeypatch):
     (tmp_path / "deleted/1_n_c_pvc-1").mkdir(parents=True)
     (tmp_path / "settings.json").write_text('{"users": []}')
     removed = []
-    monkeypatch.setattr("service.STATE", tmp_path)
+    monkeypatch.setattr("configuration.APPLIED", tmp_path / "settings.json")
     monkeypatch.setitem(volumes.FOLDERS, "local", tmp_path)
     monkeypatch.setattr("volumes.succeeds", lambda *argv: removed.append(argv[-1].name))
     assert Apps().status(View(Node("id", "node1", "10.0.0.1"), {}))["state"] == "working"
