@@ -197,6 +197,15 @@ def kubernetes_nodes(view: View) -> list[Node]:
     return [node for node in nodes if reported.get(node.id, {}).get("node_roles")]
 
 
+def add_cluster(settings: dict[str, Any], view: View) -> None:
+    """Adds the settings that depend on other nodes."""
+    for node in kubernetes_nodes(view):
+        settings["names"] += [node.name, node.lan_address]
+    # The view has the hooks of every role that is on, also of one that runs on other nodes only.
+    if "slurm" in view.hooks:
+        settings["hub"]["has_slurm"] = True
+
+
 def url_of(settings: dict[str, Any], view: View) -> str | None:
     host = next((node.lan_address for node in kubernetes_nodes(view) if node.is_up), None)
     if not settings or settings.get("url") or not host:
@@ -224,8 +233,7 @@ class Hub(Controller):
         if view.users is not None and "homes" in settings:
             write_accounts(view.users, settings["homes"])
         settings, prefix = read_settings(), view.environment("jupyter")
-        for node in kubernetes_nodes(view):
-            settings["names"] += [node.name, node.lan_address]
+        add_cluster(settings, view)
         if oidc := settings["hub"].get("oidc"):
             oidc.update(site_network())
         now, inputs = time.monotonic(), (settings, prefix, kubernetes)

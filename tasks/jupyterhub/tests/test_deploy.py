@@ -5,7 +5,15 @@ import socket
 import pytest
 from cluster_os.system import run
 from cluster_os.view import Node, View
-from deploy import LOCKED, is_answering, kubernetes_nodes, protection, restart_digest, url_of
+from deploy import (
+    LOCKED,
+    add_cluster,
+    is_answering,
+    kubernetes_nodes,
+    protection,
+    restart_digest,
+    url_of,
+)
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -55,6 +63,13 @@ def test_the_url_follows_a_death_and_the_certificates_names_do_not():
     # The settings of 4e8a9fbb, during an upgrade.
     assert url_of({"port": 30443}, view) == "https://[fd00::3]:30443"
     assert url_of({}, view) is None
+
+
+@pytest.mark.parametrize(("role", "has_slurm"), [("slurm", True), ("shared", False)])
+def test_the_hub_offers_slurm_that_runs_on_other_nodes_only(role: str, has_slurm: bool) -> None:
+    hub = {"has_slurm": False}
+    add_cluster({"hub": hub}, View(Node("a", "a", ""), {}, hooks={role: {"backup": "/hook"}}))
+    assert hub["has_slurm"] is has_slurm
 
 
 def test_only_settings_that_the_hub_reads_at_its_start_restart_it():
