@@ -91,7 +91,7 @@ interface RolePlan {
   readonly hosts: Record<string, HostPlan>
 }
 
-/** What a dry run of the roles would change, once no member is due. */
+/** What a dry run of the roles would change or cannot predict, once no member is due. */
 export async function pendingChanges(node: TestNode): Promise<string[]> {
   await untilCalm(node)
   const changes: string[] = []
@@ -106,9 +106,9 @@ export async function pendingChanges(node: TestNode): Promise<string[]> {
       )
     }
     await until(`a dry run of ${role}`, isWhole, async () => JSON.stringify(plan))
-    for (const [host, { changed, failure, events }] of Object.entries(plan?.hosts ?? {})) {
-      const told = events.filter((each) => !('status' in each) || each.status !== 'unknown')
-      if (changed > 0 || failure) changes.push(`${role} on ${host}: ${JSON.stringify(told)}`)
+    for (const [host, { changed, unknown, failure, events }] of Object.entries(plan?.hosts ?? {})) {
+      const isPending = changed > 0 || unknown > 0 || failure
+      if (isPending) changes.push(`${role} on ${host}: ${JSON.stringify(events)}`)
     }
   }
   return changes
