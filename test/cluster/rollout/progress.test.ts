@@ -61,4 +61,13 @@ test('an applied role is not ready before its controller answers, or while its f
   }
 })
 
+test('a failed role says so while its retry runs', () => {
+  const progress = progressOf(handClock())
+  const messages = (['failed', 'applying', 'failed'] as const).map((state) => {
+    progress.take('web', { version: 'new', state, message: 'no archive' })
+    return progress.report('web', undefined).message
+  })
+  assert.deepEqual(messages, ['no archive', 'trying again now, after: no archive', 'no archive'])
+})
+
 test.run()

@@ -30,6 +30,8 @@ export class NodeProgress {
   readonly #probes = new Map<string, { readonly version: string; readonly probe: Probe }>()
   /** Roles that have not run since the agent has started. */
   readonly #inherited: Set<string>
+  /** Roles whose last run has failed, and whose next has begun. They still count as failed. */
+  readonly #retrying = new Set<string>()
 
   constructor(port: ProgressPort) {
     this.#port = port
@@ -66,7 +68,12 @@ export class NodeProgress {
   take(role: string, { message, reasons: _why, receipt: _receipt, ...progress }: Progress): void {
     const before = this.of(role)
     this.#inherited.delete(role)
-    if (progress.state === 'applying' && before?.version === progress.version) return
+    this.#retrying.delete(role)
+    if (progress.state === 'applying' && before?.version === progress.version) {
+      if (before.state !== 'failed') return
+      this.#retrying.add(role)
+      return this.#port.onChange()
+    }
     if (progress.state === 'ok' && progress.version === REMOVAL) return this.forget(role)
     const hasSucceeded = progress.state === 'ok' || before?.hasSucceeded === true
     const said = message === undefined ? {} : { message: brief(message) }
@@ -155,6 +162,9 @@ export class NodeProgress {
     const entry = this.of(role)
     if (entry === undefined) return {}
     const { version, state, message } = entry
+    if (state === 'failed' && this.#retrying.has(role)) {
+      return { version, state, message: brief(`trying again now, after: ${message ?? state}`) }
+    }
     if (state !== 'ok') return { version, state, ...(message === undefined ? {} : { message }) }
     // Without the role's files, as just after a restart, it may have a controller yet to answer.
     const isProbed = !work || (work.service?.ready ?? work.service?.controller) !== undefined
