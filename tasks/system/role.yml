@@ -1,6 +1,8 @@
 name: system
 version: 1.0.0
 receipts: true
+# The other roles install packages through its proxy.
+early: true
 controller: run
 remove: remove.yml
 # chrony, which answers mesh addresses only.

@@ -1,6 +1,7 @@
 name: users
 version: 1.0.0
 receipts: true
+early: true
 users: true
 controller: run
 secrets:

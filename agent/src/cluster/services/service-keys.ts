@@ -82,6 +82,8 @@ export interface ServiceSpec {
   readonly recheckOn?: readonly string[]
   /** The play runs again only where an input that it has read has changed. */
   readonly hasReceipts?: boolean
+  /** On each node its play starts before the other plays that are waiting. */
+  readonly isEarly?: boolean
   /** False: a change of published values starts no round. */
   readonly isRerunOnPublish?: boolean
   /** False: the playbook reads no group that a node's roles or a leader make. */

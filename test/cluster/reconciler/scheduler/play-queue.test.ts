@@ -14,7 +14,7 @@ test('an urgent play overtakes, an unwanted one leaves, and a long one lets the 
   const started = (ms = 0) => clock.pass(ms).then(() => [...ends.keys()].join(' '))
   for (const name of ['a', 'gone', 'b', 'c', 'urgent']) {
     const { signal } = name === 'gone' ? gone : new AbortController()
-    void queue.enter(name === 'urgent', signal).then((end) => ends.set(name, end))
+    void queue.enter(name === 'urgent' ? name : 'normal', signal).then((end) => ends.set(name, end))
   }
   assert.equal(await started(), 'a urgent')
   gone.abort()
@@ -24,6 +24,19 @@ test('an urgent play overtakes, an unwanted one leaves, and a long one lets the 
   ends.get('urgent')?.()
   assert.equal(await started(19_000), 'a urgent gone b')
   assert.equal(await started(1000), 'a urgent gone b c')
+})
+
+test('early plays start in their order, before the others that wait', async () => {
+  const queue = new PlayQueue(handClock())
+  const started: string[] = []
+  const play = async (name: string): Promise<void> => {
+    const priority = name.startsWith('early') ? 'early' : 'normal'
+    const end = await queue.enter(priority, new AbortController().signal)
+    started.push(name)
+    end()
+  }
+  await Promise.all(['a', 'b', 'early1', 'c', 'early2'].map(play))
+  assert.deepEqual(started, ['a', 'early1', 'early2', 'b', 'c'])
 })
 
 test.run()

@@ -17,7 +17,7 @@ import { isAgreed } from '../receipts/inputs.ts'
 import type { Receipt } from '../receipts/receipt.ts'
 import type { ApplyEvent } from '../reports/member-report.ts'
 import { type RoleSecrets, readNamedSecrets, readRoleSecret, secretKey } from '../role-secrets.ts'
-import { PlayQueue } from './play-queue.ts'
+import { PlayQueue, type Priority } from './play-queue.ts'
 import { Refusals } from './refusals.ts'
 
 /** Time for a unit to stop its current task; see shared/sys/pipe.ts for child processes. */
@@ -130,7 +130,7 @@ async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   const version = work && isAgreed(work, ask['agreement']) ? work.version : undefined
   const isQueued = version !== undefined && !isCheck && token.role !== MESH
   const unwanted = whenUnwanted(call)
-  const endTurn = isQueued ? await port.queue.enter(work?.isTakeover === true, unwanted) : undefined
+  const endTurn = isQueued ? await port.queue.enter(priorityOf(work), unwanted) : undefined
   try {
     await playByUnit(call, port, version, unwanted)
   } finally {
@@ -138,6 +138,11 @@ async function act(call: CoordinatorCall, port: Parts): Promise<void> {
   }
   if (hasUnreported(call, port) && (await isHeard(lane, port.clock)))
     removeFile(unreportedPath(call, port))
+}
+
+function priorityOf(work: Work | undefined): Priority {
+  if (work?.isTakeover === true) return 'urgent'
+  return work?.service?.isEarly === true ? 'early' : 'normal'
 }
 
 function answerWithoutUnit(call: CoordinatorCall, port: Parts, work: Work): ApplyEvent | undefined {

@@ -4,9 +4,12 @@ import type { Clock } from '../../../shared/sys/clock.ts'
 /** A longer play mostly waits for something, so the next starts. The host lock orders real runs. */
 const TURN_MS = 20_000
 
+/** `urgent` starts at once. `early` waits, but before all that are `normal`. */
+export type Priority = 'urgent' | 'early' | 'normal'
+
 export class PlayQueue {
   readonly #clock: Clock
-  readonly #waiting: (() => void)[] = []
+  readonly #waiting: { readonly priority: Priority; readonly start: () => void }[] = []
   #running = 0
 
   constructor(clock: Clock) {
@@ -17,16 +20,17 @@ export class PlayQueue {
    * Resolves to the function that ends the turn. An urgent play starts at once, and holds back
    * those that have not started. So does one whose `signal` is aborted, in order to end.
    */
-  enter(isUrgent: boolean, signal: AbortSignal): Promise<() => void> {
+  enter(priority: Priority, signal: AbortSignal): Promise<() => void> {
     return new Promise((resolve) => {
       const start = (): void => {
         signal.removeEventListener('abort', start)
-        this.#waiting.splice(this.#waiting.indexOf(start), 1)
+        this.#waiting.splice(this.#waiting.indexOf(entry), 1)
         resolve(this.#beginTurn())
       }
-      this.#waiting.push(start)
+      const entry = { priority, start }
+      this.#waiting.push(entry)
       signal.addEventListener('abort', start)
-      if (isUrgent || signal.aborted || this.#running === 0) start()
+      if (priority === 'urgent' || signal.aborted || this.#running === 0) start()
     })
   }
 
@@ -36,7 +40,9 @@ export class PlayQueue {
       if (isOver) return
       isOver = true
       cancel()
-      if (--this.#running === 0) this.#waiting[0]?.()
+      if (--this.#running > 0) return
+      const next = this.#waiting.find(({ priority }) => priority === 'early') ?? this.#waiting[0]
+      next?.start()
     }
     const cancel = this.#clock.after(TURN_MS, end)
     this.#running++
