@@ -14,7 +14,7 @@ slurm_packages: >-
      + (['chrony'] if role_settings.slurm_chrony else [])
      + (['ethtool'] if slurm_sleeps and not slurm_host.container else [])
      + (['libpam-slurm-adopt'] if slurm_is_compute_node else []) }}
-slurm_is_compute_node: "{{ role_settings.slurm_compute_group in group_names + ['all'] }}"
+slurm_is_compute_node: "{{ role_settings.slurm_compute_group == 'all' or role_settings.slurm_compute_group | default('', true) in group_names }}"
 slurm_tmp: "{{ role_settings.slurm_tmp_disk }}/job-tmp"
 # SLURM takes no job from anybody once it has MaxJobCount.
 slurm_max_user_jobs: >-
@@ -42,7 +42,12 @@ slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - ro
 slurm_groups: "{{ cluster_os_group_names | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
 # Reading `groups` would run the play again whenever a node comes or goes.
 slurm_known_groups: "{{ ['all'] if role_settings.slurm_compute_group | default('all', true) in slurm_groups + ['all'] else groups | list }}"
-slurm_features: "{{ (group_names | select('in', slurm_groups) | list + group_names | select('match', 'label_') | list) | unique | sort }}"
+# So would the whole of `group_names`, whenever another role puts the node into a group.
+slurm_own_groups: "{% for group in slurm_groups if group in group_names %}{{ group }},{% endfor %}-"
+slurm_label_groups: >-
+  {{ cluster_os_labels.items() | map('join', '_') | map('regex_replace', '[^A-Za-z0-9_]', '_') | map('regex_replace', '^', 'label_') | list
+     if cluster_os_labels is defined else group_names | select('match', 'label_') | list }}
+slurm_features: "{{ (slurm_own_groups.split(',')[:-1] + slurm_label_groups) | unique | sort }}"
 # `gpu:rtx_3090:2,gpu:t4:1`, or `gpu:3`. In the order of the devices, as SLURM numbers the GPUs by it.
 slurm_gpu_kinds: "{{ slurm_host.gpus | map('regex_replace', '^[^:]*', 'gpu') | list }}"
 slurm_gres: >-

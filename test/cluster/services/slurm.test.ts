@@ -90,6 +90,14 @@ test("Kubernetes' share is left out, unless the node is too small for it", async
   assert.match(small.text, /RealMemory=2744(?! CoreSpec)/)
 })
 
+test("a member's features are its labels, and its groups that are partitions", async () => {
+  const cluster_os_labels = { room: 'b-2.1', os: 'new' }
+  const vars = { cluster_os_labels, cluster_os_group_names: ['all', 'big', 'ungrouped'] }
+  const { text } = await render('24.11.5-4', {}, vars)
+  assert.match(text, / Feature=label_os_new,label_room_b_2_1,ungrouped Weight/)
+  assert.doesNotMatch((await render('24.11.5-4')).text, /RealMemory=\d+ Feature/)
+})
+
 test('only releases before 24.11 get the package with the link to PMIx', async () => {
   const shown = { slurm_settings: { Link: '{{ slurm_needs_pmix_link }}' } }
   assert.match((await render('23.11.4-1.2ubuntu5', {}, shown)).text, /Link=True/)

@@ -28,7 +28,10 @@ export interface LocalPlay {
   readonly resume?: Journal | undefined
   /** Events hold secrets as they are. `run-end` comes before the journal is closed. */
   readonly onEvent: (event: RunEvent) => void
-  /** Gets the name of each variable that the play looks up. Any use of another host is `hostvars`. */
+  /**
+   * Gets the name of each variable that the play looks up. Any use of another host is `hostvars`,
+   * and `'web' in group_names` is `group_names:web`.
+   */
   readonly onRead?: ((name: string) => void) | undefined
 }
 

@@ -187,8 +187,8 @@ export class World {
   ): VariableScope {
     const variables = this.variables(host)
     const { extraVars, isCheck, watch, onRead } = this.options
-    // Connection variables are read without a lookup.
-    onRead?.('ansible_host', host)
+    // Reports the host, as its connection variables are read without a lookup.
+    onRead?.('inventory_hostname', host)
     const play = place?.layers ?? NO_PLAY
     const scope: VariableScope = new VariableScope({
       host,
@@ -200,8 +200,8 @@ export class World {
       },
       special,
       magicNames: MAGIC,
-      magic: (name) => {
-        onRead?.(name, host)
+      magic: (name, sought) => {
+        onRead?.(sought === undefined ? name : `${name}:${sought}`, host)
         if (!MAGIC.has(name)) return undefined
         return this.#magic(name, host, place, task, mayReadOthers, () => scope)
       },

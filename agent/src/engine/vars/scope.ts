@@ -28,7 +28,7 @@ export interface ScopeOptions {
   /** Loop items and the like: above everything. */
   readonly special: ReadonlyMap<string, Value>
   /** inventory_hostname, groups, hostvars ... made when asked for. */
-  readonly magic: (name: string) => Value | undefined
+  readonly magic: (name: string, sought?: string) => Value | undefined
   readonly magicNames: Iterable<string>
   /** Whether a name that is found nowhere may be a fact that is still to be gathered. */
   readonly isMissingFact: (name: string) => boolean
@@ -79,7 +79,12 @@ export class VariableScope implements Scope {
     return this
   }
 
-  lookup(name: string): Value {
+  lookup(name: string, sought?: string): Value {
+    // Not cached, so that `magic` also sees the next use.
+    if (sought !== undefined && name === 'group_names' && !this.#options.special.has(name)) {
+      const groups = this.#options.magic(name, sought)
+      if (groups !== undefined) return groups
+    }
     const known = this.#rendered.get(name)
     if (known !== undefined) return known
     const found = this.find(name)

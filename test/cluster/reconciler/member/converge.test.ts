@@ -395,8 +395,14 @@ const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][
   ['{debug: {}, when: cluster_os_leader is defined}', ['cluster_os_leader']],
   [`{debug: {msg: "{{ lookup('vars', 'cluster_os_' ~ 'users') }}"}}`, ['cluster_os_users']],
   ['{debug: {var: group_names}}', ['group_names']],
+  [
+    `{debug: {}, when: "'web' in group_names or 'db' not in group_names"}`,
+    ['group web', 'group db'],
+  ],
+  [`{debug: {msg: "{{ 'web' in group_names }} {{ group_names }}"}}`, ['group web', 'group_names']],
+  ['{debug: {var: ansible_host}}', ['ansible_host']],
   ['{debug: {var: groups.all}}', INVENTORY],
-  ['{debug: {var: hostvars.b.ansible_host}}', INVENTORY],
+  ['{debug: {var: hostvars.b.inventory_hostname}}', INVENTORY],
   [`{debug: {msg: "{{ query('inventory_hostnames', 'all') }}"}}`, INVENTORY],
   ['{debug: {msg: "{{ vars.text }}"}}', undefined],
 ]

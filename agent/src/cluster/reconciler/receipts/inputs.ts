@@ -1,8 +1,9 @@
 // The inputs of a role's play on this node, each with a name and a digest. A receipt holds those
 // that the play has read (receipt.ts). `runs` shows the names.
 import { hash } from 'node:crypto'
-import { tunnelHosts } from '../../node/live-inventory.ts'
+import { groupName, tunnelHosts } from '../../node/live-inventory.ts'
 import { isPresent, type MemberView } from '../../node/member-view.ts'
+import { MESH } from '../../services/builtin-roles.ts'
 import type { PlaybookView, PlayStatus, RoleSpec } from '../assignment.ts'
 
 /** Digests by name. */
@@ -51,9 +52,11 @@ const groupsOf = ({ roles, groups }: MemberView): unknown => [roles, groups]
 export function inventoryInputs({ self, members, groups }: ClusterInputs): Inputs {
   const sorted = members.toSorted((a, b) => (a.id < b.id ? -1 : 1))
   const peers = sorted.filter((each) => isPresent(each) || ['dead', 'asleep'].includes(each.state))
+  const own = [...(self.roles ?? []).map(groupName), ...(self.groups ?? [])]
   return digestsOf({
     'this node': hostOf(self),
     group_names: groupsOf(self),
+    ...Object.fromEntries(own.map((name) => [`group ${name}`, true])),
     groups,
     members: sorted.filter(isPresent).map((each) => [hostOf(each), groupsOf(each)]),
     cluster_os_peers: peers.map(tunnelOf),
@@ -62,6 +65,15 @@ export function inventoryInputs({ self, members, groups }: ClusterInputs): Input
     ),
   })
 }
+
+export const isBuiltInService = ({ role, bundle }: RoleSpec): boolean =>
+  bundle === undefined && role !== MESH
+
+/** Built-in services work over the mesh. A new LAN address concerns only a play that reads it. */
+const addressApart = (self: MemberView): object => ({
+  'this node': hostOf({ ...self, addresses: [] }),
+  ansible_host: tunnelHosts(self.addresses)[0],
+})
 
 export function roleInputs(work: RoleSpec & PlaybookView, { self, works }: ClusterInputs): Inputs {
   const { cluster_os_secrets: secrets, ...local }: Record<string, unknown> = work.localData ?? {}
@@ -74,6 +86,7 @@ export function roleInputs(work: RoleSpec & PlaybookView, { self, works }: Clust
     ...work.data,
     ...local,
     ...Object.fromEntries(earlier),
+    ...(isBuiltInService(work) && addressApart(self)),
     files: [work.bundle, local['cluster_os_artifacts']],
     vars: work.vars,
     // Only a visit brings them, and controllers need them too.
@@ -109,7 +122,7 @@ export const MEMBER_INPUTS = [
   'cluster_os_published',
 ]
 
-const VARIABLE = /^(?:cluster_os_|group_names$|groups$|members$)/
+const VARIABLE = /^(?:cluster_os_|group |(?:group_names|groups|members|ansible_host)$)/
 
 /** An input that no variable stands for counts as read by every play. */
 export const isAlwaysRead = (input: string): boolean => !VARIABLE.test(input)
@@ -118,7 +131,8 @@ export const isAlwaysRead = (input: string): boolean => !VARIABLE.test(input)
 export function inputsRead(variables: Iterable<string>): string[] {
   const names = [...variables].flatMap((name) => {
     if (name === 'groups' || name === 'hostvars') return ['members', 'groups']
-    return name.startsWith('cluster_os_') || name === 'group_names' ? [name] : []
+    if (name.startsWith('group_names:')) return [name.replace('group_names:', 'group ')]
+    return /^(?:cluster_os_|group_names$|ansible_host$)/.test(name) ? [name] : []
   })
   return [...new Set(names)]
 }

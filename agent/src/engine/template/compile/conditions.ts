@@ -91,15 +91,25 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
   'not in': (a, b) => !contains(b, a),
 }
 
+/** The variable of `ITEM in VARIABLE`. The result depends on less than its whole value. */
+function searchedName({ ops: [op, next] }: Nodes.CompareNode): Nodes.SymbolNode | undefined {
+  const isSearch = next === undefined && (op?.type === 'in' || op?.type === 'not in')
+  return isSearch && op.expr.typename === 'Symbol' ? (op.expr as Nodes.SymbolNode) : undefined
+}
+
 function comparison(node: Nodes.CompareNode, { value }: Compiler): Condition {
   const first = value(node.expr)
   const steps = node.ops.map((op) => {
     return { compare: COMPARISONS[op.type] as Comparison, run: value(op.expr), node: op }
   })
+  const searched = searchedName(node)
   return (frame) => {
     let left = first(frame)
     for (const step of steps) {
-      const right = step.run(frame)
+      const right =
+        searched !== undefined && typeof left === 'string'
+          ? frame.lookup(searched.value, searched, left)
+          : step.run(frame)
       frame.runtime.spot = step.node
       const unknown = deepUnknown(left) ?? deepUnknown(right)
       if (unknown !== undefined) return unknown

@@ -75,12 +75,12 @@ export class Runtime {
     })
   }
 
-  resolve(name: string, spot: Spot): Value {
+  resolve(name: string, spot: Spot, sought?: string): Value {
     const copied = this.own?.get(name)
     if (copied !== undefined) return copied
-    const found = this.context.scope.lookup(name)
+    const found = this.context.scope.lookup(name, sought)
     if (!(found instanceof Undefined))
-      return this.own === undefined ? found : this.keep(name, found)
+      return this.own === undefined || sought !== undefined ? found : this.keep(name, found)
     const global = this.globals.get(name)
     if (global !== undefined) return global(this)
     if (found instanceof Needy) return found.usedBy(name, this.position(spot))
@@ -115,14 +115,14 @@ export class Frame {
     this.parent = parent
   }
 
-  lookup(name: string, spot: Spot): Value {
+  lookup(name: string, spot: Spot, sought?: string): Value {
     const own = this.names.get(name)
     if (own !== undefined) return own
     for (let frame = this.parent; frame !== undefined; frame = frame.parent) {
       const found = frame.names.get(name)
       if (found !== undefined) return found
     }
-    return this.runtime.resolve(name, spot)
+    return this.runtime.resolve(name, spot, sought)
   }
 }
 

@@ -5,8 +5,11 @@ import type { Zone } from '../../../shared/sys/clock.ts'
 import type { Unknown, Value } from '../../../shared/value/value.ts'
 
 export interface Scope {
-  /** The value of a name, already rendered; an Undefined when there is none. */
-  lookup(name: string): Value
+  /**
+   * The value of a name, already rendered; an Undefined when there is none. With `sought`, the
+   * caller only tests whether the value contains that text.
+   */
+  lookup(name: string, sought?: string): Value
   /** Every name, to offer the nearest one in an error. */
   names?(): Iterable<string>
 }
