@@ -8,7 +8,7 @@ import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import type { RoleInputs } from './role-inputs.ts'
 
-export interface LocalWorkPort extends NodeReceiptsPort {
+export interface LocalWorkPort extends Omit<NodeReceiptsPort, 'hasSucceeded'> {
   readonly progress: NodeProgress
   readonly inputs: Pick<RoleInputs, 'variables' | 'obstacle'>
   readonly works: () => readonly RoleWork[]
@@ -23,7 +23,8 @@ export class LocalWork {
 
   constructor(port: LocalWorkPort) {
     this.#port = port
-    this.receipts = new NodeReceipts(port)
+    const hasSucceeded = (role: string): boolean => port.progress.of(role)?.state === 'ok'
+    this.receipts = new NodeReceipts({ ...port, hasSucceeded })
   }
 
   of(role: RoleWork): Work {

@@ -23,6 +23,7 @@ export interface ServicesPort {
   readonly works: () => readonly RoleWork[]
   /** Null while it is not known yet whether the role has a removal playbook. */
   readonly removalOf: (role: string) => RoleWork | undefined | null
+  readonly canElect: () => boolean
   readonly isPlayingAlone: (role: string) => boolean
   readonly publish: (published: Published | undefined) => void
   /** An input of the rounds, the elections or the mesh may have changed. */

@@ -14,6 +14,7 @@ import { absentView, isUpgrading, type MemberView, memberViews } from '../node/m
 import { MIN_DEBOUNCE_MS, Overload } from '../node/overload.ts'
 import type { RoleReport, Targets } from '../node/published.ts'
 import { rolesView } from '../node/role-view.ts'
+import { roleHistoryFolder } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
 import { type Placement, place, selfIn } from '../placement/placement.ts'
 import { OlderNodes } from '../placement/role-limit.ts'
@@ -26,6 +27,8 @@ import {
 } from '../reconciler/assignment.ts'
 import { Counters } from '../reconciler/counters.ts'
 import { folderDigest } from '../reconciler/input-digest.ts'
+import { machineStamp } from '../reconciler/receipts/machine-stamp.ts'
+import { StoredReceipts } from '../reconciler/receipts/stored-receipts.ts'
 import * as inputs from '../rollout/inputs.ts'
 import { type Preview, previewOf } from '../rollout/preview.ts'
 import { NodeProgress } from '../rollout/progress.ts'
@@ -134,8 +137,11 @@ export class Services {
   }
 
   #makeWork(): LocalWork {
+    const { clock, settings } = this.#port
+    const stamp = machineStamp(import.meta.filename)
     return new LocalWork({
       ...this.#port,
+      stored: new StoredReceipts({ clock, folder: roleHistoryFolder(settings), stamp }),
       counters: this.counters,
       progress: this.progress,
       inputs: this.#inputs,
@@ -325,7 +331,7 @@ export class Services {
     this.sleep.close()
     this.#controllers.close()
     this.progress.close()
-    this.work.receipts.keep([])
+    this.work.receipts.close()
     this.#inputs.close()
     return isLeading ? stopped : undefined
   }

@@ -60,6 +60,14 @@ export function writeInBackground(path: string, bytes: Uint8Array, mode: number)
   })
 }
 
+/** Removes a file after the writes to it that are under way, and resolves once that is durable. */
+export function removeInBackground(path: string): Promise<void> {
+  return inBackground(path, async () => {
+    await promisify(rm)(path)
+    await flush(dirname(path))
+  })
+}
+
 /** Resolves when no background write is left, whether they succeeded or not. */
 export async function finishWrites(): Promise<void> {
   while (jobs.size > 0) await Promise.allSettled([...jobs.values()].map(({ done }) => done))

@@ -294,6 +294,11 @@ export function entryMark(path: string): string | undefined {
   return stats && `${stats.ino} ${stats.ctimeMs}`
 }
 
+/** When a file was created or last changed. Unlike its mtime, no archive can set this. */
+export function changedAtMs(path: string): number | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.ctimeMs
+}
+
 export function removeFile(path: string): void {
   rmSync(path, { force: true })
 }

@@ -1,8 +1,20 @@
 // This machine's hardware and health, read from the kernel.
 import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
-import { availableParallelism, cpus, hostname, loadavg, machine, totalmem } from 'node:os'
+import {
+  availableParallelism,
+  cpus,
+  hostname,
+  loadavg,
+  machine,
+  release,
+  totalmem,
+  version,
+} from 'node:os'
 
 export const machineName = (): string => hostname()
+
+/** The running kernel's release, build and command line. */
+export const kernel = (): string[] => [release(), version(), textOf('/proc/cmdline')]
 
 export interface Processor {
   readonly model: string
@@ -164,6 +176,18 @@ export function gpus(memory: ReadonlyMap<string, number>): Gpu[] {
       return bytes > 0 ? { model, memoryBytes: bytes } : { model }
     })
   return [...nvidia, ...amd]
+}
+
+/** The graphics cards on the PCI bus, with a driver or without, and each render device's card. */
+export function displayDevices(sys = '/sys'): string[] {
+  const [pci, drm] = [`${sys}/bus/pci/devices`, `${sys}/class/drm`]
+  const cards = namesIn(pci)
+    .filter((slot) => textOf(`${pci}/${slot}/class`).startsWith('0x03'))
+    .map((slot) => `${slot} ${textOf(`${pci}/${slot}/modalias`)}`)
+  const renderers = namesIn(drm)
+    .filter((name) => name.startsWith('renderD'))
+    .map((name) => `${name} ${textOf(`${drm}/${name}/device/uevent`)}`)
+  return [...cards, ...renderers]
 }
 
 function textOf(path: string): string {

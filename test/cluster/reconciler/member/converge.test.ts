@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -419,6 +420,16 @@ for (const [task, wanted] of READ_CASES) {
     assert.deepEqual(reads.receipt(work).receipt?.reads, wanted)
   })
 }
+
+test('a stored receipt outlives a dry run, and is gone before a play changes anything', async () => {
+  const stored = join(folder, 'state', 'receipt.json')
+  const seen = new Set<boolean>()
+  await settle(0)
+  writeFileSync(stored, '{}')
+  assert.deepEqual([didOf(await settle(0)), existsSync(stored)], ['looked', true])
+  await settle(1, {}, undefined, () => seen.add(existsSync(stored)))
+  assert.deepEqual([...seen], [false])
+})
 
 test('with receipts, a command runs again for a changed input, and not for a check', async () => {
   const started: unknown[] = []

@@ -15,6 +15,7 @@ import {
 } from '../../../../agent/src/cluster/reconciler/backoff.ts'
 import { Counters } from '../../../../agent/src/cluster/reconciler/counters.ts'
 import { NodeReceipts } from '../../../../agent/src/cluster/reconciler/receipts/node-receipts.ts'
+import type { LastPlay } from '../../../../agent/src/cluster/reconciler/receipts/receipt.ts'
 import { SYSTEMD_UNITS } from '../../../../agent/src/cluster/reconciler/scheduler/apply-handler.ts'
 import { RoundScheduler } from '../../../../agent/src/cluster/reconciler/scheduler/rounds.ts'
 import type { RoundEnd } from '../../../../agent/src/cluster/reconciler/scheduler/units.ts'
@@ -41,7 +42,9 @@ const NO_RUNS: RunHistory = { good: {}, failing: {} }
 
 interface Node {
   readonly id: string
-  readonly receipts: NodeReceipts
+  receipts: NodeReceipts
+  /** The stored receipts. */
+  readonly disk: Map<string, LastPlay>
   /** As the coordinator has them. */
   readonly reports: Record<string, RoleReport>
   readonly inFlight: [atMs: number, role: string, RoleReport][]
@@ -56,7 +59,9 @@ export class Room {
   members: MemberView[] = []
   users: string[] = []
   vars: Record<string, Record<string, unknown>> = {}
+  leader = LEADER
   isLeaderReady = true
+  hasQuorum = true
   readonly failing = new Set<string>()
   readonly unready = new Set<string>()
   /** Nodes whose secret for slurm a revocation has made void. A visit brings the next. */
@@ -112,7 +117,33 @@ export class Room {
   join(): void {
     const at = this.nodes.size
     const [id, reports] = [`n${at}`, {}]
-    const receipts = new NodeReceipts({
+    const disk = new Map<string, LastPlay>()
+    const receipts = this.#receiptsOf(at, disk)
+    const own = { id, receipts, disk, reports, inFlight: [], isChanged: true, history: NO_RUNS }
+    this.nodes.set(id, own)
+    const details = { cluster: { roles: reports } }
+    const member = { id, name: id, isSelf: id === LEADER, state: 'alive', addresses: [], details }
+    this.members = [...this.members, member as unknown as MemberView]
+  }
+
+  /** Restarts a node's agent. */
+  boot(id: string): void {
+    const node = this.nodes.get(id) as Node
+    node.receipts.close()
+    node.receipts = this.#receiptsOf([...this.nodes.keys()].indexOf(id), node.disk)
+  }
+
+  #receiptsOf(at: number, disk: Node['disk']): NodeReceipts {
+    return new NodeReceipts({
+      stored: {
+        load: (role) => disk.get(role),
+        save: (role, last) => void disk.set(role, last),
+        hold: (role) => void disk.delete(role),
+        forget: (role) => void disk.delete(role),
+        close: () => undefined,
+      },
+      hasSucceeded: () => true,
+      canElect: () => this.hasQuorum,
       clock: this.clock,
       cluster: () => {
         const { members } = this
@@ -121,13 +152,8 @@ export class Room {
       secrets: { of: () => ({ without: '', earlier: [] }) },
       counters: new Counters(),
       isPlayingAlone: () => false,
-      onChange: () => Object.assign(node, { isChanged: true }),
+      onChange: () => Object.assign(this.nodes.get(`n${at}`) as Node, { isChanged: true }),
     })
-    const node: Node = { id, receipts, reports, inFlight: [], isChanged: true, history: NO_RUNS }
-    const details = { cluster: { roles: reports } }
-    const own = { id, name: id, isSelf: id === LEADER, state: 'alive', addresses: [], details }
-    this.nodes.set(id, node)
-    this.members = [...this.members, own as unknown as MemberView]
   }
 
   set(ids: readonly string[], fields: Partial<MemberView>): void {
@@ -215,7 +241,7 @@ export class Room {
 
   #work(id: string, role: string): Work {
     const secret = { value: 'common', without: this.voided.has(id) ? 'earlier' : '' }
-    const data = { cluster_os_leader: LEADER, cluster_os_leader_ready: this.isLeaderReady }
+    const data = { cluster_os_leader: this.leader, cluster_os_leader_ready: this.isLeaderReady }
     return {
       ...(this.#works().find((each) => each.role === role) as RoleWork),
       ...(role === 'slurm' && { data, secrecy: { secret, without: '', earlier: [] } }),

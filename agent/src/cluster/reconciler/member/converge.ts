@@ -37,6 +37,7 @@ import {
 } from '../backoff.ts'
 import { dataWords } from '../input-digest.ts'
 import { isSuspicion } from '../receipts/receipt.ts'
+import { voidStoredReceipt } from '../receipts/stored-receipts.ts'
 import {
   type ApplyEvent,
   ApplyReport,
@@ -150,6 +151,7 @@ export class Convergence {
       event: 'started',
       ...(work.reasons && { reasons: reasonsOf(work, ignoreBackoff && !isHere) }),
     })
+    voidStoredReceipt(folder)
     // The watcher would report the run's own changes as drift.
     removeFile(join(this.#watched, 'good'))
     const { tally, things, isThrough } = await this.#finish(left)

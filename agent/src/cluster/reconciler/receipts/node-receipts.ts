@@ -14,15 +14,22 @@ import {
   type ClusterInputs,
   type Inputs,
   inventoryInputs,
+  isBuiltInService,
   roleInputs,
 } from './inputs.ts'
 import { LACKING, Receipt } from './receipt.ts'
+import type { StoredReceipts } from './stored-receipts.ts'
 
 export interface NodeReceiptsPort {
   readonly clock: Clock
   readonly cluster: () => ClusterInputs
   readonly secrets: Pick<RoleSecrets, 'of'>
   readonly counters: Counters
+  readonly stored: Pick<StoredReceipts, 'load' | 'save' | 'hold' | 'forget' | 'close'>
+  /** The role's last run here has succeeded, perhaps before the agent started. */
+  readonly hasSucceeded: (role: string) => boolean
+  /** Whether enough voters are up for a quorum. */
+  readonly canElect: () => boolean
   /** The node is about to play the role without a coordinator. */
   readonly isPlayingAlone: (role: string) => boolean
   readonly onChange: () => void
@@ -41,9 +48,15 @@ export class NodeReceipts {
   }
 
   of(role: string): Receipt {
-    const { clock, onChange } = this.#port
-    const receipt = this.#receipts.get(role) ?? new Receipt(role, clock, onChange)
+    return this.#receipts.get(role) ?? this.#add(role)
+  }
+
+  #add(role: string): Receipt {
+    const { clock, onChange, stored, hasSucceeded } = this.#port
+    const receipt = new Receipt(role, clock, onChange)
     this.#receipts.set(role, receipt)
+    const last = hasSucceeded(role) ? stored.load(role) : undefined
+    if (last !== undefined) receipt.restore(last)
     return receipt
   }
 
@@ -53,7 +66,13 @@ export class NodeReceipts {
       if (roles.includes(role)) continue
       receipt.close()
       this.#receipts.delete(role)
+      this.#port.stored.forget(role)
     }
+  }
+
+  close(): void {
+    for (const receipt of this.#receipts.values()) receipt.close()
+    this.#port.stored.close()
   }
 
   status(work: Work): Status {
@@ -77,7 +96,12 @@ export class NodeReceipts {
     const { role } = work
     const reason = progress.reasons?.[0]
     if (reason !== undefined) this.#port.counters.add('plays', { role, reason })
-    this.of(role).take(progress, this.status(work).inputs)
+    const [receipt, { stored }] = [this.of(role), this.#port]
+    receipt.take(progress, this.status(work).inputs)
+    const { lasting } = receipt
+    if (progress.state === 'applying') stored.hold(role)
+    else if (lasting !== undefined && isBuiltInService(work)) stored.save(role, lasting)
+    else stored.forget(role)
     this.#port.onChange()
   }
 
@@ -91,13 +115,20 @@ export class NodeReceipts {
     const fingerprints = this.#fingerprints(work, cluster)
     const receipt = this.of(work.role)
     const isFor = isTarget(self, work, members)
-    if (!isFor) receipt.drop('first play')
+    const { isRestored } = receipt
+    // After a boot, the node's groups and the coordinator's targets take a moment to include it.
+    if (!isFor && !isRestored && receipt.lasting !== undefined) {
+      receipt.drop('first play')
+      this.#port.stored.forget(work.role)
+    }
     const { inputs, reasons } = this.#status(work, cluster, fingerprints)
     const isBlocked = (work.waiting ?? work.pausedUntilMs) !== undefined
     const down = members.filter(({ state }) => state === 'dead').length
     // Only a round finds out whether the play's `hosts` have a node, for each version.
     const due = receipt.report(isFor ? inputs : { ...inputs, version: work.version ?? '' }, {
-      isReady,
+      // The first nodes of the morning wait for the others.
+      isReady: isReady || (isRestored && !this.#port.canElect()),
+      isLeaderlessAfterBoot: isRestored && work.data?.['cluster_os_leader'] === '',
       isWaiting: isBlocked || !isInGroup(self, work.group) || this.#port.isPlayingAlone(work.role),
       isLeaderStarting:
         work.data?.['cluster_os_leader_ready'] === false &&

@@ -1,5 +1,5 @@
 // What a role's last good play on this node has read, and so whether the node is due for another:
-// docs/development/decisions/0032-receipts.md. An agent that starts has none, and plays each role.
+// docs/development/decisions/0032-receipts.md.
 import type { Clock } from '../../../shared/sys/clock.ts'
 import type { Progress } from '../../client/requests.ts'
 import type { RoleReport } from '../../node/published.ts'
@@ -23,6 +23,11 @@ const NOT_READY_MS = 120_000
 
 /** Changes of these inputs alone wait while the cluster is in that condition, up to a limit. */
 const HOLDS = {
+  // The leader of the evening may lead again.
+  isLeaderlessAfterBoot: {
+    limitMs: CHECK_MS,
+    inputs: /^(?:leadership$|cluster_os_\w*leader|group)/,
+  },
   isLeaderStarting: { limitMs: 30_000, inputs: /^cluster_os_leader/ },
   areManyDown: { limitMs: 60_000, inputs: /^(?:members|cluster_os_groups)$/ },
 } as const
@@ -30,7 +35,14 @@ const HOLDS = {
 export interface Situation extends Readonly<Record<keyof typeof HOLDS, boolean>> {
   /** The node cannot take a visit yet, or is about to run the play without a coordinator. */
   readonly isWaiting: boolean
+  /** The role is ready, or a play could not make it so. */
   readonly isReady: boolean
+}
+
+export interface LastPlay {
+  readonly inputs: Inputs
+  /** The names of the inputs that it has read; undefined for all. */
+  readonly reads: ReadonlySet<string> | undefined
 }
 
 export class Receipt {
@@ -38,8 +50,8 @@ export class Receipt {
   readonly #offsetMs: number
   readonly #onChange: () => void
   readonly #marks: Partial<Record<Mark, string>> = {}
-  /** All inputs of the last good play, and the names of those that it has read. */
-  #last: { inputs: Inputs; reads: ReadonlySet<string> | undefined; atMs: number } | undefined
+  #last: (LastPlay & { readonly atMs: number }) | undefined
+  #isRestored = false
   #whyNone = 'first play'
   #isOpen = false
   #visits = 0
@@ -59,6 +71,23 @@ export class Receipt {
 
   get ageMs(): number {
     return this.#clock.now() - (this.#last?.atMs ?? Number.NEGATIVE_INFINITY)
+  }
+
+  /** It comes from an earlier run of the agent, and no play has confirmed it yet. */
+  get isRestored(): boolean {
+    return this.#isRestored
+  }
+
+  /** The last good play, without the marks: the next agent counts those from the start. */
+  get lasting(): LastPlay | undefined {
+    if (this.#last === undefined) return undefined
+    const entries = Object.entries(this.#last.inputs).filter(([name]) => !(name in this.#marks))
+    return { inputs: Object.fromEntries(entries), reads: this.#last.reads }
+  }
+
+  restore(last: LastPlay): void {
+    this.#accept(last)
+    this.#isRestored = true
   }
 
   withMarks(inputs: Inputs): Inputs {
@@ -105,7 +134,12 @@ export class Receipt {
       name,
       digest === inputs[name] && digest !== LACKING ? digest : '',
     ])
-    this.#last = { inputs: Object.fromEntries(sure), reads, atMs: this.#clock.now() }
+    this.#accept({ inputs: Object.fromEntries(sure), reads })
+  }
+
+  #accept(last: LastPlay): void {
+    this.#last = { ...last, atMs: this.#clock.now() }
+    this.#isRestored = false
     const pastGridMs = (this.#clock.wall() + this.#offsetMs) % CHECK_GRID_MS
     // A second late, as a timer may fire early by the wall clock.
     this.#after('check', CHECK_MS - pastGridMs + 1000, () => this.mark('periodic check'))
@@ -113,6 +147,7 @@ export class Receipt {
 
   drop(reason: string): void {
     this.#last = undefined
+    this.#isRestored = false
     this.#whyNone = reason
   }
 
