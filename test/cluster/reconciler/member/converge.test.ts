@@ -5,7 +5,6 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -22,7 +21,6 @@ import {
   type ConvergeMode,
   Convergence,
 } from '../../../../agent/src/cluster/reconciler/member/converge.ts'
-import { Reads } from '../../../../agent/src/cluster/reconciler/member/reads.ts'
 import type { ApplyEvent } from '../../../../agent/src/cluster/reconciler/reports/member-report.ts'
 import type { RunEvent } from '../../../../agent/src/engine/run/events/events.ts'
 import { serveUnix, type UnixServer } from '../../../../agent/src/shared/net/unix.ts'
@@ -51,7 +49,6 @@ const PLAYBOOK = `
 let folder: string
 let agent: UnixServer
 let work: Work
-let reads: Reads
 /** What members say of themselves. */
 let details: object
 const environment = (name: string): string | undefined =>
@@ -100,8 +97,7 @@ async function settle(
   const events: ApplyEvent[] = []
   const say = (event: ApplyEvent): void => void events.unshift(event)
   const own = { ...(await view(context)), folder: join(folder, 'state'), context, watch: WATCH }
-  reads = new Reads()
-  await new Convergence({ ...own, play, say, onEvent, reads }).settle(mode)
+  await new Convergence({ ...own, play, say, onEvent }).settle(mode)
   rmSync(unreportedFile(own.folder, play), { force: true })
   return events
 }
@@ -389,47 +385,6 @@ test('labels and names of members are data for the plays of a role, whatever the
 })
 
 const RECEIPTS = { after: [], secrets: {}, hasUsers: true, hasReceipts: true }
-const INVENTORY = ['members', 'groups']
-const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][] = [
-  ['{debug: {msg: "{{ indirect }}"}}', ['cluster_os_users']],
-  ['{debug: {msg: "{{ indirect }}"}, when: false}', []],
-  ['{debug: {}, when: cluster_os_leader is defined}', ['cluster_os_leader']],
-  [`{debug: {msg: "{{ lookup('vars', 'cluster_os_' ~ 'users') }}"}}`, ['cluster_os_users']],
-  ['{debug: {var: group_names}}', ['group_names']],
-  [
-    `{debug: {}, when: "'web' in group_names or 'db' not in group_names"}`,
-    ['group web', 'group db'],
-  ],
-  [`{debug: {msg: "{{ 'web' in group_names }} {{ group_names }}"}}`, ['group web', 'group_names']],
-  ['{debug: {var: ansible_host}}', ['ansible_host']],
-  ['{debug: {var: groups.all}}', INVENTORY],
-  ['{debug: {var: hostvars.b.inventory_hostname}}', INVENTORY],
-  [`{debug: {msg: "{{ query('inventory_hostnames', 'all') }}"}}`, INVENTORY],
-  ['{debug: {msg: "{{ vars.text }}"}}', undefined],
-]
-
-for (const [task, wanted] of READ_CASES) {
-  test(`a receipt has what this task reads: ${task}`, async () => {
-    const vars = '{indirect: "{{ cluster_os_users }}"}'
-    writeFileSync(
-      work.playbook,
-      `- {hosts: all, gather_facts: false, vars: ${vars}, tasks: [${task}]}`,
-    )
-    work = { ...work, service: RECEIPTS, inputs: {}, localData: { cluster_os_users: [] } }
-    assert.ok(!('failure' in ((await settle(0))[0] ?? {})))
-    assert.deepEqual(reads.receipt(work).receipt?.reads, wanted)
-  })
-}
-
-test('a stored receipt outlives a dry run, and is gone before a play changes anything', async () => {
-  const stored = join(folder, 'state', 'receipt.json')
-  const seen = new Set<boolean>()
-  await settle(0)
-  writeFileSync(stored, '{}')
-  assert.deepEqual([didOf(await settle(0)), existsSync(stored)], ['looked', true])
-  await settle(1, {}, undefined, () => seen.add(existsSync(stored)))
-  assert.deepEqual([...seen], [false])
-})
 
 test('with receipts, a command runs again for a changed input, and not for a check', async () => {
   const started: unknown[] = []

@@ -5,6 +5,7 @@ import { LEADER, ROLES, Room } from './room.ts'
 
 const test = suite('cluster/reconciler/receipts/boot')
 const nothing = (): void => undefined
+const onNode = (plays: string[]): string[] => plays.filter((each) => each.startsWith('n1 '))
 
 let room: Room
 test.before.each(async () => {
@@ -15,7 +16,6 @@ test.before.each(async () => {
 const boot = (id: string, seconds?: number) => room.after(() => room.boot(id), seconds)
 
 test('it plays only the mesh, and the other roles are checked after ten minutes or more', async () => {
-  const onNode = (plays: string[]): string[] => plays.filter((each) => each.startsWith('n1 '))
   room.nodes.get('n1')?.receipts.of('users').mark('drift')
   await room.after(nothing)
   assert.deepEqual(onNode(await boot('n1', 590)), ['n1 mesh'])
