@@ -26,7 +26,6 @@ async function reboot(node: TestNode): Promise<string[]> {
   for (const role of ['shared', 'slurm']) await cluster.ready(role)
   await untilCalm(node)
   const counts = await countsOn([node])
-  console.log(JSON.stringify(counts))
   return new Cost(counts).roles('plays', node).filter((role) => role !== 'mesh')
 }
 
