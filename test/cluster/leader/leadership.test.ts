@@ -142,6 +142,19 @@ async function led(world = new World()): Promise<World> {
   return world
 }
 
+test('a successor starts when its wait ends, also between two ticks', async () => {
+  const world = await led()
+  const [a, b] = world.nodes
+  a.isPresent = false
+  world.elect(b)
+  await world.clock.pass(100)
+  b.leadership.look()
+  await world.clock.pass(waitMs(FAILOVER_MS) - 101)
+  assert.deepEqual(world.starts, ['a'])
+  await world.clock.pass(1)
+  assert.deepEqual(world.starts, ['a', 'b'])
+})
+
 test('a leader starts only once the playbook has succeeded there', async () => {
   const world = new World()
   const [a] = world.nodes

@@ -173,7 +173,9 @@ export class Leadership {
     this.#publish()
     if (this.#stage === undefined && (lease === undefined || this.#isClosed)) return
     const isSettled = this.#stage?.phase === 'running' && this.#stage.unhealthySinceMs === undefined
-    this.#cancel = this.#port.clock.after(isSettled ? TICK_MS : STARTING_TICK_MS, () => this.look())
+    const leftMs = view && this.#held ? this.#held.sinceMs + this.#waitMs(view) - nowMs : 0
+    const tickMs = leftMs > 0 ? Math.min(leftMs, STARTING_TICK_MS) : STARTING_TICK_MS
+    this.#cancel = this.#port.clock.after(isSettled ? TICK_MS : tickMs, () => this.look())
   }
 
   /** Stops the service in order, sends its last state to the standbys, and hands the role over. */
