@@ -105,6 +105,10 @@ test('of two nodes the one without the vote may die; without the other, jobs wai
   await cluster.untilService('slurm', ({ leader }) => leader === null)
   assert.equal((await other.sh('cluster-os doctor')).exitCode, 1)
   assert.deepEqual(await cluster.running('slurmctld'), [])
+  // A boot does not wait for a controller.
+  await other.kill()
+  await other.start()
+  assert.doesNotMatch(await other.read('journalctl -u slurmd'), /start operation timed out/)
   await cluster.restart(voter)
   await cluster.ready('slurm')
   await finishQueue(cluster, ids, 'two')

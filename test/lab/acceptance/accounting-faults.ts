@@ -53,8 +53,13 @@ function failoverTests(test: Suite, lab: ServicesLab): void {
       printf '[Service]\\nExecStartPre=+sh -c "while test -e /run/hold; do sleep 1; done"\\n' >hold.conf
       touch /run/hold; systemctl daemon-reload`
       for (const each of [node, third]) await each.read(hold)
+      const since = await node.read('date +@%s')
       await lab.cluster.kill(leader)
-      await lab.cluster.leaderOf('slurm')
+      const controller = await lab.cluster.leaderOf('slurm')
+      // A new slurmctld does not wait for the dead node's slurmdbd.
+      const journal = await controller.read(`journalctl -u slurmctld --since ${since}`)
+      const start = /slurmctld version.*?Running as primary/s.exec(journal)?.[0]
+      assert.doesNotMatch(start ?? '', /Connection timed out/)
       const submit = `sbatch --parsable --output /dev/null --nodelist ${third.name} --wrap true`
       const meanwhile = await lab.as('demo', submit, node)
       await untilState(node, meanwhile, 'COMPLETED')
