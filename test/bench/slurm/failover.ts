@@ -14,7 +14,9 @@ export async function inOrder(cluster: Cluster): Promise<[TestNode, TestNode, Te
 /** Seconds until a new job has run, for each of `slurms`: the words before its commands. */
 export async function failover(cluster: Cluster, ...slurms: readonly string[]): Promise<number[]> {
   const [leader, , survivor] = await inOrder(cluster)
-  await survivor.read('sleep 6')
+  // A controller that has run no job has saved no nodes, and its successor would wait for them.
+  for (const slurm of slurms) await survivor.read(`cd /tmp; ${slurm} srun -N3 true`)
+  await survivor.read('sleep 10')
   await cluster.kill(leader)
   // New attempts each half second, so that no client's own back-off is measured.
   const job = (slurm: string, done: string): string =>
