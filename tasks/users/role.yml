@@ -2,7 +2,7 @@ name: users
 version: 1.0.0
 receipts: true
 early: true
-users: true
+users: controller
 controller: run
 secrets:
   peers: {rotate: on-revoke}

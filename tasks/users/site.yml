@@ -14,6 +14,3 @@
 
     - import_tasks: main.yml
       when: packages_missing.stdout == '' or not ansible_check_mode
-  handlers:
-    - name: Reload sshd
-      command: systemctl try-reload-or-restart ssh.service # noqa command-instead-of-module

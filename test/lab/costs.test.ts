@@ -41,15 +41,16 @@ const daemons = () =>
   Promise.all(cluster.up.map((node) => node.read('systemctl show -P MainPID slurmd slurmctld')))
 
 for (const size of [3, 10]) {
-  test(`${size} nodes: a new user is one play of users`, async () => {
+  test(`${size} nodes: a new user starts no play and no visit`, async () => {
     await grow(size)
     await untilCalm(cluster.first)
     const before = await daemons()
     const cost = await costOf(cluster, () => operator.operated(`user add user${size}`))
-    for (const node of await workers()) cost.assert('plays', node, ['users'])
-    for (const node of cluster.up) assert.ok(!cost.roles('plays', node).includes('slurm'))
+    for (const node of cluster.up) {
+      cost.assert('plays', node, [])
+      cost.assert('visits', node, [])
+    }
     assert.deepEqual(await daemons(), before)
-    assert.match(await cluster.first.read('cluster-os runs'), / users .* cluster_os_users$/m)
     await cluster.first.read(`runuser -l user${size} -c 'srun -N${size} touch ran'`)
   })
 

@@ -11,6 +11,7 @@ import hooks
 import units
 from cluster_os.system import Failure
 from cluster_os.view import read_view
+from mover import Mover
 from node import obstacle
 from service import Shared
 from system import NAME
@@ -44,7 +45,7 @@ def main(words: list[str]) -> None:
         case ["stop"]:
             units.stop_all()
         case ["homes"]:
-            homes.work(read_view(NAME).me.name)
+            Mover(read_view(NAME).me.name).run()
         case ["restore"]:
             homes.restore_all()
         case ["stage", local, home, node, since_ns]:

@@ -1,23 +1,18 @@
-"""Points the managed accounts at /shared/home, and back. A local home is copied, never changed. It
-runs as a unit of its own, because a copy can take hours and a user may stay logged in for days."""
+"""Points the managed accounts at /shared/home, and back. A local home is copied, never changed."""
 
 import os
 import pwd
-import random
 import time
 from collections.abc import Callable
-from functools import partial
 from pathlib import Path
 from typing import Any
 
 import group_folders
-import member_folders
-from cluster_os.system import ACCOUNTS, Failure, run, succeeds
+from cluster_os.system import ACCOUNTS, Failure, read_text, run, succeeds
 from home_files import SKELETON, entries
-from namesakes import swap_home
 from system import MOUNT, PROGRAM, RUN, STATE, USERS, read_object, read_settings, write_json
-from units import MOUNTED, answers, mounted_source
-from view import View, view_of
+from units import MOUNTED
+from view import View
 
 HOMES = MOUNT / "home"
 PUBLIC = MOUNT / "public"
@@ -31,14 +26,18 @@ DELAYS = RUN / "delays.json"
 PREPARED = STATE / "prepared.json"
 BUSY = "it moves when the user has no process there"
 COPYING = "it is being copied"
-RETRY_S = 300
+PASSWD = Path("/etc/passwd")
 
 
-def account_of(name: str) -> pwd.struct_passwd | None:
-    try:
-        return pwd.getpwnam(name) if (ACCOUNTS / name).exists() else None
-    except KeyError:
-        return None
+def managed_accounts() -> dict[str, pwd.struct_passwd]:
+    """getpwnam would read the file again for each name."""
+    names = {each.name for each in ACCOUNTS.glob("*")}
+    rows = (line.split(":") for line in read_text(PASSWD).split("\n"))
+    return {
+        row[0]: pwd.struct_passwd((*row[:2], int(row[2]), int(row[3]), *row[4:]))
+        for row in rows
+        if row[0] in names
+    }
 
 
 def created_ns(name: str) -> int:
@@ -65,10 +64,9 @@ def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:
     records, settings = read_object(RECORDS), read_settings()
     # The role users gives a new account its shared home at once, and this role may not know it yet.
     is_off = is_off or not settings.get("homes", True)
-    names = [each.name for each in ACCOUNTS.glob("*")] if is_off else users
-    found = []
-    for name in sorted(names):
-        account = account_of(name)
+    accounts, found = managed_accounts(), []
+    for name in sorted(accounts if is_off else users):
+        account = accounts.get(name)
         # With another uid, the name has a new owner whom one of the two roles does not know yet.
         if account is None or users.get(name, account.pw_uid) != account.pw_uid:
             continue
@@ -94,8 +92,12 @@ def are_set_up(view: View, source: str) -> bool:
 
 
 def remember(name: str, **values: Any) -> None:
+    remember_all({name: values})
+
+
+def remember_all(changes: dict[str, dict[str, Any]]) -> None:
     records = read_object(RECORDS)
-    write_json(RECORDS, records | {name: records.get(name, {}) | values})
+    write_json(RECORDS, records | {k: records.get(k, {}) | v for k, v in changes.items()})
 
 
 def as_user(account: pwd.struct_passwd, *argv: str) -> None:
@@ -137,11 +139,9 @@ def is_busy(account: pwd.struct_passwd) -> bool:
     return succeeds("pgrep", "--uid", str(account.pw_uid))
 
 
-def move_in(
-    account: pwd.struct_passwd, view: View, node: str, source: str, notify: Callable[[str], None]
-) -> None:
+def move_in(account: pwd.struct_passwd, node: str, notify: Callable[[str], None]) -> None:
+    """Brings the local home into the shared one, which exists."""
     name, home = account.pw_name, HOMES / account.pw_name
-    make_home(account, home)
     if account.pw_dir != str(home):
         if is_busy(account):
             raise Failure(BUSY)
@@ -162,9 +162,6 @@ def move_in(
     if staged_ns:
         as_user(account, str(PROGRAM), "place", str(home), node)
         remember(name, copied_ns=staged_ns, staged_ns=0)
-    member_folders.make(view, account, home, partial(as_user, account))
-    groups = view.memberships.get(name, {})
-    remember(name, source=source, created_ns=created_ns(name), groups=groups)
 
 
 def move_out(account: pwd.struct_passwd) -> None:
@@ -186,55 +183,6 @@ def prepare(view: View, source: str) -> None:
         if not view.nfs:
             raise
     write_json(PREPARED, {"source": source})
-
-
-def work(node: str) -> None:
-    """Returns when every home is where it belongs."""
-    delays: dict[str, str] = {}
-    retry_at: dict[str, float] = {}
-
-    def note(name: str, reason: str) -> None:
-        if delays.get(name) != reason:
-            print(f"home of {name}: {reason}", flush=True)
-            delays[name] = reason
-            write_json(DELAYS, delays)
-
-    write_json(DELAYS, delays)
-    while True:
-        view, source = view_of(read_settings()), mounted_source()
-        names = due(view.users, source)
-        has_groups = not group_folders.are_due(view, source)
-        if source and is_prepared(source) and has_groups and not names:
-            return
-        if not source or not answers():
-            time.sleep(1)
-            continue
-        if not is_prepared(source):
-            prepare(view, source)
-        if not has_groups:
-            group_folders.make(view, source)
-        # So that the nodes share the work, and seldom make the same home at once.
-        random.shuffle(names)
-        for name in [each for each in names if retry_at.get(each, 0) <= time.monotonic()]:
-            account = account_of(name)
-            try:
-                if account and name in view.users:
-                    swap_home(HOMES / name, account.pw_uid, view.former_uids.get(name, []))
-                    move_in(account, view, node, source, partial(note, name))
-                elif account:
-                    move_out(account)
-                delays.pop(name, None)
-                write_json(DELAYS, delays)
-            except (Failure, OSError) as error:
-                # A first failure is often another node that makes the same home.
-                is_first = name not in retry_at and str(error) != BUSY
-                retry_at[name] = time.monotonic() + (
-                    2 if is_first or str(error) == BUSY else RETRY_S
-                )
-                if not is_first:
-                    note(name, str(error).removeprefix(f"{PROGRAM.name}: "))
-        if due(view.users, source):
-            time.sleep(2)
 
 
 def restore_all() -> None:

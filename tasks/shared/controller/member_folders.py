@@ -2,12 +2,13 @@
 
 import os
 import pwd
+import stat
 from collections.abc import Callable
 from pathlib import Path
 
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import Failure, log
-from group_folders import GROUPS, claim, make_folder, wanted
+from group_folders import GROUPS, claim, make_folder
 from namesakes import swap_home
 from view import View
 
@@ -17,20 +18,31 @@ def make_hand_in(course: Path, name: str, uid: int, teachers: int, former_uids: 
     top = course / "hand-in"
     if not (claim(course.parent, 0o755) and claim(course, 0o750) and claim(top, 0o755)):
         raise FileExistsError("it exists with another owner or mode")
-    make_folder(top, 0, 0o755)
+    if stat.S_IMODE(top.lstat().st_mode) != 0o755:
+        make_folder(top, 0, 0o755)
     folder = top / name
     swap_home(folder, uid, former_uids)
     folder.mkdir(mode=0o700, exist_ok=True)
-    if folder.lstat().st_uid not in (0, uid):
+    about = folder.lstat()
+    if about.st_uid not in (0, uid):
         raise FileExistsError("it belongs to another user")
-    os.chown(folder, uid, teachers)
-    folder.chmod(0o2750)
+    # Each of these waits for the folder's leases to end, even if it changes nothing.
+    if (about.st_uid, about.st_gid, stat.S_IMODE(about.st_mode)) != (uid, teachers, 0o2750):
+        os.chown(folder, uid, teachers)
+        folder.chmod(0o2750)
 
 
-def make(view: View, account: pwd.struct_passwd, home: Path, as_user: Callable[..., None]) -> None:
+def make(
+    view: View,
+    groups: dict[str, list[int]],
+    account: pwd.struct_passwd,
+    home: Path,
+    as_user: Callable[..., None],
+) -> None:
+    """`groups`: of group_folders.wanted."""
     name = account.pw_name
     own = view.memberships.get(name, {})
-    for group, (_, teachers) in wanted(view).items() if own else ():
+    for group, (_, teachers) in groups.items():
         if group not in own:
             continue
         link = home / f"{group}-shared"

@@ -27,7 +27,7 @@ INDEPENDENT_STEPS = ("add ", "give up ", "detach ", "reserve ", START_BRICK)
 
 class Shared(Controller):
     def __init__(self) -> None:
-        self.cluster: AgentView | None = None
+        self.concerns: object = None
         self.protection = Protection()
         self.changed_at = 0.0
         # When all copies were last found whole, with the stamp from before that.
@@ -37,8 +37,8 @@ class Shared(Controller):
         self.delayed: dict[str, tuple[float, float, str]] = {}
 
     def reconcile(self, cluster: AgentView) -> None:
-        if cluster != self.cluster:
-            self.cluster, self.changed_at, self.healed = cluster, time.monotonic(), None
+        if (concerns := concerns_of(cluster)) != self.concerns:
+            self.concerns, self.changed_at, self.healed = concerns, time.monotonic(), None
         if cluster.users is not None:
             write_users(cluster.users)
         elif "users" not in read_settings():
@@ -94,6 +94,16 @@ class Shared(Controller):
         found = gluster.health()
         self.healed = (time.monotonic(), stamp) if found == whole else None
         return found
+
+
+def concerns_of(cluster: AgentView) -> object:
+    """The part of the view that copies and mounts depend on: no users, and no other clients."""
+    nodes = [
+        node
+        for node in cluster.nodes.values()
+        if node.id == cluster.me.id or node.values.get("server") or node.values.get("spare")
+    ]
+    return nodes, cluster.vars, cluster.paused, cluster.maintenance
 
 
 def load(cluster: AgentView) -> tuple[View, str]:

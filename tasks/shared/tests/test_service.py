@@ -9,7 +9,7 @@ import pytest
 import service
 from cluster_os.system import Failure
 from system import read_settings
-from views import agent_view, make_view
+from views import agent_view, make_view, server
 
 
 @dataclass
@@ -86,3 +86,15 @@ def test_glusterd_gets_time_to_start_its_brick(machine: Machine) -> None:
     assert machine.run() == []
     machine.now += service.BRICK_DELAY_S
     assert machine.run() == [service.START_BRICK]
+
+
+def test_only_a_change_of_the_servers_starts_frequent_passes(machine: Machine) -> None:
+    def interval(states: str, published: dict[int, Any], **view: Any) -> float:
+        machine.now += 60
+        machine.run(nodes=agent_view(states, published).nodes, **view)
+        return machine.controller.interval_s
+
+    servers = {2: server(2)}
+    assert interval("up up", servers) == 5
+    assert interval("up up up", servers | {3: {"volume": None}}, revision=9) == 30
+    assert interval("up down up", servers) == 5

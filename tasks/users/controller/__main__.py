@@ -24,6 +24,7 @@ def hook(verb: str, file: Path) -> None:
         exchange(read_json(file))
 
 
+os.umask(0o022)
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
 if len(sys.argv) == 1:
     Logins().run()

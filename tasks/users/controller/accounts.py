@@ -1,4 +1,4 @@
-"""The users of the configuration, as the playbook has written them."""
+"""The users of the configuration, as this node has last applied them."""
 
 import hashlib
 import hmac
@@ -28,7 +28,7 @@ class Account:
 
     @property
     def exists(self) -> bool:
-        """While the playbook runs, the name may already be another person's."""
+        """While a list is applied, the name may already be another person's."""
         try:
             return pwd.getpwnam(self.name).pw_uid == self.uid
         except KeyError:

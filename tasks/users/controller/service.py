@@ -1,4 +1,5 @@
-"""The controller: keeps users' own passwords and keys the same on all nodes, and redeems invitations."""
+"""The controller: applies the list of users, keeps their own passwords and keys the same on all
+nodes, and redeems invitations."""
 
 import json
 import socket
@@ -9,10 +10,11 @@ from pathlib import Path
 
 import host_trust
 import machine
+import sync
 from accounts import Account, digest, links_report
 from cluster_os import wire
 from cluster_os.controller import Controller, wake
-from cluster_os.system import Failure, read_json
+from cluster_os.system import Failure, log, read_json, write_file
 from cluster_os.view import Node, Values, View, known_fields
 from credentials import hash_of, ssh_key_of
 from reset_links import VALID_S, link_in, new_link, resets_report, state_of
@@ -20,8 +22,22 @@ from store import Store
 
 PORT = 646
 SOCKET = Path("/run/cluster-os-logins/root.sock")
+# Written by the playbook.
+SETTINGS = machine.STATE / "settings.json"
+# The list that was last applied. Logins work with it until the agent has one, after its start.
+APPLIED = machine.STATE / "accounts.json"
 PEER_S = 5
 WARN_AFTER_S = 45
+
+
+def follow(users: list[Values]) -> list[str]:
+    """Applies the list, and returns the failures."""
+    settings = read_json(SETTINGS)
+    if settings is None:
+        raise Failure("the playbook has not written the settings on this node")
+    failures, clashes = sync.apply(users, settings, lambda what: log(what[:300]))
+    write_file(APPLIED, json.dumps({"version": 1, "users": users, "clashes": clashes}) + "\n")
+    return failures
 
 
 class Logins(Controller):
@@ -40,13 +56,14 @@ class Logins(Controller):
 
     def reconcile(self, view: View) -> None:
         self.view = view
-        settings = read_json(machine.STATE / "accounts.json")
+        failures = [] if view.users is None or view.paused else follow(view.users)
+        applied = read_json(APPLIED)
         # After an upgrade the playbook runs only once every node has the package, and is ready.
-        if settings is None:
+        if applied is None:
             return
         with self.lock:
-            self.accounts = [Account(**known_fields(Account, each)) for each in settings["users"]]
-            self.clashes = settings["clashes"]
+            self.accounts = [Account(**known_fields(Account, each)) for each in applied["users"]]
+            self.clashes = applied["clashes"]
         self.listener.ensure(view, needs_secret=False)
         host_trust.trust(list(view.nodes.values()))
         # First, so that a new node does not start with passwords that were replaced.
@@ -56,8 +73,8 @@ class Logins(Controller):
             self.exchange_all()
         # Accounts expire at midnight.
         self.interval_s = PEER_S if self.failure else min(60, 86400 - time.time() % 86400)
-        if self.clashes:
-            raise Failure("; ".join(self.clashes.values()), is_final=True)
+        if problems := [*self.clashes.values(), *failures]:
+            raise Failure("; ".join(problems), is_final=True)
 
     def listen(self) -> None:
         server = wire.Server(lambda: self.view, self.answer)

@@ -14,6 +14,7 @@ export interface LocalWorkPort extends Omit<NodeReceiptsPort, 'hasSucceeded'> {
   readonly works: () => readonly RoleWork[]
   readonly view: () => LocalView
   readonly isReady: (work: RoleSpec) => boolean
+  readonly hasFollowed: (work: RoleSpec) => boolean
 }
 
 export class LocalWork {
@@ -69,7 +70,8 @@ export class LocalWork {
   }
 
   obstacle(role: RoleWork, works: readonly RoleWork[], view: LocalView): Obstacle | undefined {
-    return obstacleOf(role, works, view, this.#port.progress) ?? this.#port.inputs.obstacle(role)
+    const { progress, hasFollowed, inputs } = this.#port
+    return obstacleOf(role, works, view, progress, hasFollowed) ?? inputs.obstacle(role)
   }
 
   #withView(role: RoleWork, works: readonly RoleWork[], view: LocalView): Work {

@@ -148,6 +148,7 @@ export class Services {
       works: () => this.works(),
       view: () => this.#view(),
       isReady: (work) => this.isReady(work),
+      hasFollowed: (work) => this.#controllers.hasFollowed(work),
       cluster: () => ({
         ...this.placement,
         self: selfIn(this.placement),

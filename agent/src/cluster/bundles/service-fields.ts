@@ -109,6 +109,18 @@ const ports: FieldReader<PortRange> = (node, fail) => {
   throw fail('takes ports such as 8080/tcp or 60000-61000/udp')
 }
 
+function usersOf(fields: Fields): FieldReader<Pick<ServiceSpec, 'hasUsers' | 'followsUsers'>> {
+  return (node, fail) => {
+    const value = node.kind === 'scalar' ? node.value : undefined
+    if (typeof value === 'boolean') return { hasUsers: value }
+    if (value !== 'controller') throw fail('must be true, false or controller')
+    if (!fields.maybe('controller', path) || !fields.maybe('receipts', yesOrNo)) {
+      throw fail('can be controller only with a controller and receipts')
+    }
+    return { hasUsers: true, followsUsers: true }
+  }
+}
+
 /** `{ [key]: value }`, or nothing for undefined. */
 function some<K extends string, T>(key: K, value: T | undefined): { [P in K]?: T } {
   return value === undefined ? {} : ({ [key]: value } as { [P in K]: T })
@@ -122,7 +134,8 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
   return {
     after,
     secrets: fields.maybe('secrets', secretsOf(kind)) ?? {},
-    hasUsers: fields.maybe('users', yesOrNo) ?? false,
+    hasUsers: false,
+    ...fields.maybe('users', usersOf(fields)),
     ...some('leader', readLeader(fields)),
     ...readController(fields, kind),
     ...some('commands', fields.maybe('commands', commandsOf(kind))),

@@ -27,6 +27,8 @@ export class Controller {
   #revision: number
   /** The role's version on this node, and the first view after it was applied. */
   #applied = { version: '', revision: 0 }
+  /** The last version that it has finished with, or failed at. */
+  #answered: string | undefined
 
   constructor(port: ControllerPort) {
     this.#port = port
@@ -70,6 +72,13 @@ export class Controller {
     const isOverdue = state === 'failed'
     const outage = isOutage && !isOverdue && { isOutage }
     return { isReady: false, isOverdue, message: message || state, ...outage }
+  }
+
+  /** Once true, it stays so for that version. */
+  hasAnswered(version: string | undefined): boolean {
+    const { isReady, isOverdue } = this.readiness
+    if (isReady || isOverdue) this.#answered = this.#applied.version
+    return this.#answered === version
   }
 
   /** Leaves the unit running. */

@@ -4,7 +4,7 @@ import type { Settings } from '../../engine/settings/declaration.ts'
 import { tunnelHosts } from '../node/live-inventory.ts'
 import type { RoleReport } from '../node/published.ts'
 import { tiersOf } from '../placement/tiers.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import type { RoleSpec, RoleWork } from '../reconciler/assignment.ts'
 import { builtInSettings, viewVars } from '../role-settings/view-vars.ts'
 import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
@@ -68,6 +68,14 @@ export class Controllers {
   refresh(role: string): void {
     this.#running.get(role)?.refresh()
     if (this.#running.has(role)) this.#port.onChange()
+  }
+
+  /** Whether the role's controller has applied the users of its version, where that is its job. */
+  hasFollowed({ role, service, version, pausedUntilMs }: RoleSpec): boolean {
+    if (service?.followsUsers !== true || pausedUntilMs !== undefined) return true
+    // After a failed play, the controller does not get that version.
+    const hasFailed = this.#port.progress.of(role)?.state === 'failed'
+    return hasFailed || this.#running.get(role)?.hasAnswered(version) === true
   }
 
   isRunning(role: string): boolean {
@@ -136,6 +144,7 @@ export class Controllers {
   #usersOf({ role, service, version }: RoleWork, applied: string | undefined, cluster: LocalView) {
     if (service?.hasUsers !== true) return undefined
     if (applied === version) this.#users.set(role, usersOf(cluster))
+    if (service.followsUsers) return this.#users.get(role)
     return this.#users.get(role)?.map(({ name, uid, former_uids, groups, email, expires }) => {
       return { name, uid, former_uids, groups, email, expires }
     })

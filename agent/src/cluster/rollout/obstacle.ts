@@ -13,6 +13,7 @@ export function obstacleOf(
   works: readonly RoleSpec[],
   { self, desired, open, placement }: LocalView,
   progress: NodeProgress,
+  hasFollowed: (work: RoleSpec) => boolean,
 ): Obstacle | undefined {
   const [sealed] = unopened(work, desired, open)
   if (sealed !== undefined) {
@@ -22,7 +23,7 @@ export function obstacleOf(
     if (desired.roles.get(name)?.isOff !== false) continue
     const before = works.find(({ role }) => role === name)
     const isFor = before === undefined || isTarget(self, before, placement.members)
-    if (!isFor || (before !== undefined && progress.allowsNext(before))) continue
+    if (!isFor || (before && progress.allowsNext(before) && hasFollowed(before))) continue
     const { state, hasSucceeded } = progress.of(name) ?? {}
     return state === 'failed' && hasSucceeded !== true
       ? { state: 'failed', message: `needs the role ${name}, which has failed here` }

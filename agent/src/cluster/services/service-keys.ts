@@ -108,6 +108,8 @@ export interface ServiceSpec {
   readonly meshPorts?: readonly PortRange[]
   /** The playbook gets the users of the configuration. */
   readonly hasUsers: boolean
+  /** The controller applies a change of the users, with their keys and hashes, and no play does. */
+  readonly followsUsers?: true
 }
 
 export const SECRET_NAME = /^[a-z][a-z0-9_]{0,31}$/

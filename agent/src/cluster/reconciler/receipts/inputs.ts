@@ -78,6 +78,7 @@ const addressApart = (self: MemberView): object => ({
 export function roleInputs(work: RoleSpec & PlaybookView, { self, works }: ClusterInputs): Inputs {
   const { cluster_os_secrets: secrets, ...local }: Record<string, unknown> = work.localData ?? {}
   if (work.service?.isRerunOnPublish === false) delete local['cluster_os_published']
+  if (work.service?.followsUsers) delete local['cluster_os_users']
   const earlier = (work.service?.after ?? []).map((name) => {
     const { bundle, vars, group } = works.find(({ role }) => role === name) ?? {}
     return [`role ${name}`, [bundle, vars, group]]
