@@ -27,10 +27,8 @@ test.before(async () => {
 })
 test.after(() => cluster.started.remove())
 
-const user = (name: string, uid: number, more: object = {}) => ({
-  ...{ name, uid, comment: '', shell: '/bin/sh', groups: [], ssh_keys: [], password: '' },
-  ...more,
-})
+const DEFAULTS = { comment: '', shell: '/bin/sh', groups: [], ssh_keys: [], password: '' }
+const user = (name: string, uid: number, more: object = {}) => ({ name, uid, ...DEFAULTS, ...more })
 
 async function signed(words: string): Promise<void> {
   const { exitCode, stderr } = await operator.operate(words)

@@ -158,4 +158,42 @@ test('a controller that asks for a turn finds it in its view', async () => {
   controllers.close()
 })
 
+test('a controller that follows the users gets their hashes, and later roles wait for its answer', async () => {
+  const [folder, changes] = [mkdtempSync(`${top}/`), new EventEmitter()]
+  const [own, entry] = [{ seen: '' }, { hasSucceeded: true, state: 'ok', version: '1' }]
+  const desired = { roles: new Map(), users: [{ name: 'ann', groups: [], password: 'first' }] }
+  const cluster = { self: { id: 'a' }, nodes: viewWith({}).nodes, groups: {}, desired }
+  const more = { placement: { members: [] }, secrets: { of: () => ({}) }, open: String }
+  const controllers = new Controllers({
+    clock: handClock(),
+    folders: { state: folder, run: folder },
+    units: { start: async () => undefined },
+    progress: { of: () => entry },
+    values: {
+      take: (_: string, json: string) => void Object.assign(own, JSON.parse(json)),
+      byId: () => ({}),
+      local: () => ({}),
+    },
+    view: () => ({ ...cluster, ...more }),
+    token: () => undefined,
+    isOn: () => true,
+    onChange: () => changes.emit('change'),
+  } as unknown as ControllersPort)
+  const service = { controller: '/web', secrets: {}, hasUsers: true, followsUsers: true }
+  const workOf = (version: string) => ({ role: 'web', vars: {}, service, version }) as RoleWork
+  startProgram(folder, PROGRAM.replace('"name"', '"seen": view.users[0]["password"], "name"'))
+  for (const [version, password] of Object.entries({ 1: 'first', 2: 'second' })) {
+    desired.users = [{ name: 'ann', groups: [], password }]
+    entry.version = version
+    assert.equal(controllers.hasFollowed(workOf(version)), false)
+    controllers.update([workOf(version)], '1')
+    while (!controllers.hasFollowed(workOf(version))) await once(changes, 'change')
+    assert.equal(own.seen, password)
+  }
+  assert.equal(controllers.hasFollowed({ ...workOf('3'), pausedUntilMs: 1 }), true)
+  Object.assign(entry, { state: 'failed', version: '3' })
+  assert.equal(controllers.hasFollowed(workOf('3')), true)
+  controllers.close()
+})
+
 test.run()
