@@ -36,6 +36,9 @@
     - name: Remove the handouts from Git's settings
       blockinfile: {path: /etc/gitconfig, marker: "# {mark} handouts of the role {{ shared_name }}", state: absent, create: true, mode: "0644"}
 
+    - name: Remove the list of handouts
+      file: {path: "{{ shared_handouts }}", state: absent}
+
     - name: Remove the settings
       file: {path: "{{ shared_state }}/{{ item }}", state: absent}
       loop: [users-v1.json, waiting-v1.json, view.json]

@@ -9,6 +9,8 @@ shared_table: cluster_os_{{ shared_name }}
 shared_state: /var/lib/{{ shared_unit }}
 shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
+# Written by the controller.
+shared_handouts: /etc/{{ shared_unit }}-handouts.gitconfig
 shared_is_nfs: "{{ role_settings.shared_nfs != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
 shared_has_leases: "{{ role_settings.shared_folder_leases and not shared_is_nfs }}"

@@ -10,13 +10,22 @@ import stat
 from pathlib import Path
 
 from cluster_os.hand_in import TEACHERS
-from cluster_os.system import log
-from system import MOUNT, STATE, read_object, write_json
+from cluster_os.system import log, write_file
+from system import MOUNT, NAME, STATE, read_object, write_json
 from view import View
 
 GROUPS = MOUNT / "groups"
 # The volume, and the groups whose folders this node has seen to.
 DONE = STATE / "group-folders-v2.json"
+# The playbook includes it in Git's settings.
+HANDOUTS = Path(f"/etc/cluster-os-{NAME}-handouts.gitconfig")
+
+
+def trust_handouts(view: View) -> None:
+    """Git refuses another user's repository, and so would nbgitpuller."""
+    courses = sorted(name for name in view.groups if name + TEACHERS in view.groups)
+    lines = [f"  directory = {GROUPS / name}/handouts/*\n" for name in courses]
+    write_file(HANDOUTS, "".join(["[safe]\n", *lines]), 0o644)
 
 
 def wanted(view: View) -> dict[str, list[int]]:

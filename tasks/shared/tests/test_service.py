@@ -37,6 +37,7 @@ def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Machine:
     (tmp_path / "view.json").write_text('{"homes": true}')
     monkeypatch.setattr("system.SETTINGS", tmp_path / "view.json")
     monkeypatch.setattr("system.USERS", tmp_path / "users.json")
+    monkeypatch.setattr("group_folders.HANDOUTS", tmp_path / "handouts")
     monkeypatch.setattr("leases.WAITING", tmp_path / "waiting.json")
     monkeypatch.setattr("leases.LEASE_UNTIL", tmp_path / "lease-until")
     monkeypatch.setattr("time.monotonic", lambda: own.now)
