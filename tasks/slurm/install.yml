@@ -7,15 +7,18 @@
 
 # MPI tells machines apart by hostname, and fresh installations all have the same.
 - name: Take the node's unique name as the hostname
-  shell: | # noqa risky-shell-pipe
-    set -e
-    name={{ inventory_hostname | quote }}
-    case $name in
-      "$(hostname -s | tr '[:upper:]' '[:lower:]')"-??????) hostname "$name"; echo "$name" | tee /etc/hostname ;;
-    esac
-  register: slurm_renamed
-  changed_when: slurm_renamed.stdout != ''
   when: slurm_is_cluster and inventory_hostname is match('.*-[0-9a-f]{6}$')
+  block:
+    - name: Read the hostname
+      command: hostname -s
+      register: slurm_hostname
+      check_mode: false
+      changed_when: false
+
+    - name: Set the hostname
+      shell: name={{ inventory_hostname | quote }}; echo "$name" >/etc/hostname && hostname "$name"
+      changed_when: true
+      when: slurm_hostname.stdout | lower == inventory_hostname[:-7]
 
 - name: Read the hardware
   shell: | # noqa risky-shell-pipe

@@ -121,7 +121,7 @@ test('a class is created with no play, in one batch, and as useradd would', asyn
 test('a preview names a new user, a pause holds the user back, and drift is repaired', async () => {
   const node = cluster.first
   await node.read("cluster-os config show | sed '/^users:/a\\  late: {}' > /root/next.yml")
-  const preview = await operator.operate('config apply /root/next.yml --check')
+  const preview = await operator.operate('config apply /root/next.yml --check --diff')
   assert.match(preview.stdout, /create the account late/, preview.stderr)
   await node.read('! id late')
   await signed('pause users')

@@ -70,7 +70,7 @@ test('upgrade keeps the job, the home, the account and the login', async () => {
 
 test('after it, a new user starts no play of accounting', async () => {
   const cost = await costOf(cluster, () => home.signed(ROOT, 'user', 'add', 'ann', '--wait'))
-  for (const node of cluster.up) assert.match(cost.roles('plays', node).join(), /^(site,)?users$/)
+  for (const node of cluster.up) assert.match(cost.roles('plays', node).join(), /^(site)?$/)
   await assertNothingPending(cluster.first)
 })
 

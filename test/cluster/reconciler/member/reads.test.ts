@@ -94,4 +94,13 @@ test('a stored receipt outlives a dry run, and is gone before a play changes any
   assert.deepEqual([...seen], [false])
 })
 
+test("a resumed play counts as reading all in a site's role, and is repeated in a built-in one", () => {
+  const reads = new Reads()
+  reads.begin(false, true)('cluster_os_roles')
+  const work = { role: 'web', inputs: {}, service: { hasReceipts: true } } as Work
+  assert.deepEqual(reads.receipt(work), {})
+  const { receipt } = reads.receipt({ ...work, bundle: 'abc' })
+  assert.deepEqual(receipt, { inputs: {}, reads: undefined, isDry: false })
+})
+
 test.run()
