@@ -20,13 +20,19 @@ test.before(async () => {
 })
 test.after(() => cluster.started.remove())
 
-/** Returns the roles other than the mesh that the node has played since. */
-async function reboot(node: TestNode): Promise<string[]> {
-  await node.restart()
-  for (const role of ['shared', 'slurm']) await cluster.ready(role)
-  await untilCalm(node)
-  const counts = await countsOn([node])
-  return new Cost(counts).roles('plays', node).filter((role) => role !== 'mesh')
+/** Asserts that the nodes play only the mesh, and SLURM if they led it before or lead it now. */
+async function reboot(...nodes: readonly TestNode[]): Promise<void> {
+  const before = await cluster.leaderOf('slurm')
+  await Promise.all(nodes.map((node) => node.restart()))
+  await cluster.ready('shared')
+  const leaders = [before, await cluster.leaderOf('slurm')]
+  await untilCalm(cluster.first)
+  const cost = new Cost(await countsOn(nodes))
+  for (const node of nodes) {
+    const allowed = leaders.includes(node) ? ['mesh', 'slurm'] : ['mesh']
+    const others = cost.roles('plays', node).filter((role) => !allowed.includes(role))
+    assert.deepEqual(others, [], JSON.stringify(cost.counts, null, 1))
+  }
 }
 
 async function runJob(): Promise<void> {
@@ -37,16 +43,17 @@ async function runJob(): Promise<void> {
 
 test('a worker plays only the mesh after a boot, and runs a job', async () => {
   const leader = await cluster.leaderOf('slurm')
-  assert.deepEqual(await reboot(cluster.up.findLast((node) => node !== leader) as TestNode), [])
+  await reboot(cluster.up.findLast((node) => node !== leader) as TestNode)
   await runJob()
 })
 
 test('when all boot one after another, only a leader plays its role', async () => {
-  for (const node of cluster.up) {
-    const wasLeader = (await cluster.leaderOf('slurm')) === node
-    const others = (await reboot(node)).filter((role) => !wasLeader || role !== 'slurm')
-    assert.deepEqual(others, [], node.name)
-  }
+  for (const node of cluster.up) await reboot(node)
+  await runJob()
+})
+
+test('so it is when all boot at once, and a dry run then finds nothing to do', async () => {
+  await reboot(...cluster.up)
   await runJob()
   await assertNothingPending(cluster.first)
 })
