@@ -124,7 +124,7 @@ test('a preview names a new user, a pause holds the user back, and drift is repa
   const preview = await operator.operate('config apply /root/next.yml --check --diff')
   assert.match(preview.stdout, /create the account late/, preview.stderr)
   await node.read('! id late')
-  await signed('pause users')
+  await signed('pause users --for 1h')
   await signed('user add late')
   await node.read('userdel s1')
   await untilThere(node, "cluster-os plan --role users | grep 'create the account late'")
