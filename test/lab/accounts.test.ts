@@ -129,7 +129,7 @@ test('a preview names a new user, a pause holds the user back, and drift is repa
   await node.read('userdel s1')
   await untilThere(node, "cluster-os plan --role users | grep 'create the account late'")
   await node.read('! id late && ! id s1')
-  await signed('resume users')
+  await signed('unpause users')
   await untilThere(node, 'id late && id s1')
   await node.read('userdel s2')
   await untilThere(node, 'id s2')
