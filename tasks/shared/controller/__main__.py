@@ -5,6 +5,7 @@ import os
 import sys
 from pathlib import Path
 
+import catch_up
 import home_files
 import homes
 import hooks
@@ -46,6 +47,8 @@ def main(words: list[str]) -> None:
             units.stop_all()
         case ["homes"]:
             Mover(read_view(NAME).me.name).run()
+        case ["catch-up", other]:
+            print(catch_up.run(other))
         case ["restore"]:
             homes.restore_all()
         case ["stage", local, home, node, since_ns]:

@@ -8,6 +8,7 @@ import gluster
 from cluster_os.view import Values
 from heal_progress import HealProgress
 from node import NodeState
+from partner import Partner
 from sizes import Sizes
 from space import HomeSizes, Space, listed, space_of
 from system import MOUNT, NAME
@@ -22,6 +23,7 @@ class Protection:
         self.space = Space()
         self.sizes = Sizes()
         self.heal = HealProgress()
+        self.partner = Partner()
         self._homes = HomeSizes()
         self._whole_at = time.time()
 

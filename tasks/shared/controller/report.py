@@ -152,6 +152,7 @@ def published(
         values["outdated"] = True
         values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
     notes = [volume_status(view, state, health), protection.heal.note.result, *home_notes(view)]
+    notes.append(protection.partner.note)
     if view.folder_leases:
         notes.append(leases.note(pid, lease_blockers, state.is_actor))
     if large := values.get("large_homes"):

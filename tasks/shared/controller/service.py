@@ -12,7 +12,7 @@ from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, log
 from cluster_os.view import Values
 from cluster_os.view import View as AgentView
-from node import obstacle
+from node import obstacle, read_state
 from protection import Protection
 from space import write_notices
 from steps import START_BRICK, due_steps
@@ -56,8 +56,13 @@ class Shared(Controller):
         folder = str(cluster.vars.get("shared_brick_folder", view.brick_folder))
         if not reason and not cluster.paused and (folder == view.brick_folder or "{" in folder):
             reason = self.take_steps(view)
+        partner = self.protection.partner
+        if gluster.SERVING.exists() and not cluster.paused:
+            partner.update(view, read_state(view))
         if reason := reason or report.why_not_ready(view):
             raise Failure(reason)
+        if partner.is_busy and not cluster.paused:
+            raise Waiting(partner.note)
 
     def take_steps(self, view: View) -> str:
         """Takes each step at most once, and returns the failures."""

@@ -23,7 +23,6 @@ async function powerOff(lab: ServicesLab, node: TestNode): Promise<void> {
   lab.cluster.lose(node)
 }
 
-/** It does not wait for the end of the boot, as slurmd's start waits for the cluster. */
 async function switchOn(lab: ServicesLab, ...nodes: readonly TestNode[]): Promise<void> {
   await $`docker start ${nodes.map(({ container }) => container)}`
   lab.cluster.up.push(...nodes)
@@ -39,8 +38,8 @@ async function startAlone(lab: ServicesLab, node: TestNode): Promise<void> {
 }
 
 /**
- * Switches the machines off in this order. Once the first is off, a user is added and a job is
- * queued. `overnight` runs while all are off. All but `missing` then start, and it returns last.
+ * Switches the machines off in this order. Once the first is off, a user is added, a file is
+ * saved and a job is queued. `overnight` runs while all are off. All but `missing` then start, and it returns last.
  */
 export async function eveningAndMorning(
   lab: ServicesLab,
@@ -58,6 +57,7 @@ export async function eveningAndMorning(
   await put(desk, Buffer.from(user), '/root/late-password')
   await operator.operated(`user add ${user} --user-password-file /root/late-password`)
   const job = await submit(desk, `echo ran >>~/${user}`, '--hold')
+  await lab.as('demo', `echo saved >${user}.txt`, desk)
   for (const node of later) {
     await sleep(BETWEEN_MS)
     await powerOff(lab, node)
@@ -68,6 +68,8 @@ export async function eveningAndMorning(
   await switchOn(lab, ...others)
   await lab.cluster.ready('slurm')
   await converge(early)
+  assert.equal(await lab.as('demo', `cat ${user}.txt; rm ${user}.txt`, early), 'saved')
+  assert.equal(await lab.as(user, 'touch first && ls', early), 'first')
   await early.read(`scontrol release ${job}`)
   await untilState(early, job, 'COMPLETED')
   assert.equal(await askHub(early, await askHub(early, '', user, user)), user)

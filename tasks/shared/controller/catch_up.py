@@ -1,0 +1,153 @@
+"""Gives a server the names that it has missed, while the third server is away.
+
+GlusterFS heals only when all three are up, and a name that only one of two has cannot be opened. A
+client that knows only those two repairs each name that it looks up. The file's content stays marked
+as missing, so it is read from the whole copy: docs/development/decisions/0039-two-of-three.md."""
+
+import errno
+import os
+import re
+import stat
+from contextlib import suppress
+from pathlib import Path
+
+import gluster
+from cluster_os.system import Failure, read_text
+from gfapi import Client, Handle
+from heal_queue import INDEX
+from system import NAME, read_settings
+
+# By folder: the names that were made or deleted while a server was away.
+CHANGED_NAMES = ".glusterfs/indices/entry-changes"
+LOG = Path(f"/var/log/glusterfs/{NAME}-catch-up.log")
+STANZA = re.compile(r"(?ms)^volume (\S+)\n(.*?)^end-volume")
+# Any other heal would clear marks and index entries that the third server needs.
+OPTIONS = {
+    "data-self-heal": "off",
+    "metadata-self-heal": "off",
+    "entry-self-heal": "off",
+    "quorum-type": "fixed",
+    "quorum-count": "2",
+}
+# The name is gone from both bricks, or neither copy of it is known to be right.
+FINAL = (errno.ENOENT, errno.ESTALE, errno.EIO)
+
+
+def volfile_for(whole: str, ids: list[str]) -> str:
+    """The volume's client with only these bricks. Its locks and marks keep their names."""
+    stanzas = dict(STANZA.findall(whole))
+    kept = {name: stanzas[name] for name in ids}
+    if len(ids) > 1:
+        name = f"{NAME}-replicate-0"
+        options = dict(re.findall(r"option (\S+) (.*)", stanzas[name]))
+        options |= OPTIONS | {"afr-pending-xattr": ",".join(ids)}
+        lines = ["type cluster/replicate", *(f"option {k} {v}" for k, v in options.items())]
+        kept[name] = "".join(f"    {line}\n" for line in [*lines, f"subvolumes {' '.join(ids)}"])
+    return "".join(f"volume {name}\n{body}end-volume\n" for name, body in kept.items())
+
+
+def misses_names(mark: bytes) -> bool:
+    """A mark counts the missed changes of content, attributes and names."""
+    return any(mark[8:12])
+
+
+def marked_folders(brick: Path, other_id: str) -> dict[str, Path]:
+    """By gfid, and parents first: this brick's folders in which the other has missed names."""
+    found = {}
+    for gfid in os.listdir(brick / INDEX):
+        link = brick / ".glusterfs" / gfid[:2] / gfid[2:4] / gfid
+        with suppress(OSError):
+            # A user's link has a second name.
+            about = link.lstat()
+            if stat.S_ISLNK(about.st_mode) and about.st_nlink == 1:
+                folder = Path(os.path.realpath(link))
+                if misses_names(os.getxattr(folder, f"trusted.afr.{other_id}")):
+                    found[gfid] = folder
+    return dict(sorted(found.items(), key=lambda pair: len(pair[1].parts)))
+
+
+def names_in(folder: Path) -> set[str]:
+    with suppress(FileNotFoundError):
+        return {name for name in os.listdir(folder) if not name.startswith(".glusterfs")}
+    return set()
+
+
+class CatchUp:
+    def __init__(self, brick: str, own_id: str, other_id: str) -> None:
+        self.brick, self.own_id, self.other_id = Path(brick), own_id, other_id
+        whole = read_text(gluster.GLUSTERD / "vols" / NAME / f"{NAME}.tcp-fuse.vol")
+        # In the order of the volume, in which all clients take their locks.
+        ids = [name for name, _ in STANZA.findall(whole) if name in (own_id, other_id)]
+        if len(ids) != 2:
+            raise Failure("the list of bricks has changed")
+        self.pair = Client(NAME, volfile_for(whole, ids), LOG)
+        self.other = Client(NAME, volfile_for(whole, [other_id]), LOG)
+        # Each of the two has missed names there, so only the third server knows which are right.
+        self.disputed: set[str] = set()
+        self.error = ""
+
+    def run(self) -> int:
+        """Returns the number of folders that have to wait for the third server."""
+        done: set[str] = set()
+        # A folder that is made on the other brick gets marked, and so is due in the next round.
+        while due := self.due(done):
+            # A renamed folder can get its new name only after it has lost the old one.
+            for gfid, folder in due.items():
+                self.repair(gfid, self.changed_names(gfid) - names_in(folder))
+            count = len(done)
+            for gfid, folder in due.items():
+                if self.repair(gfid, self.changed_names(gfid) | names_in(folder)):
+                    done.add(gfid)
+            if len(done) == count:
+                raise Failure(self.error)
+        return len(self.disputed)
+
+    def due(self, done: set[str]) -> dict[str, Path]:
+        return {k: v for k, v in marked_folders(self.brick, self.other_id).items() if k not in done}
+
+    def changed_names(self, gfid: str) -> set[str]:
+        return names_in(self.brick / CHANGED_NAMES / gfid)
+
+    def repair(self, gfid: str, names: set[str]) -> bool:
+        """Whether nothing is left to do in that folder."""
+        if not names:
+            return True
+        try:
+            if self.is_disputed(gfid):
+                self.disputed.add(gfid)
+                return True
+            with self.pair.folder(gfid) as folder:
+                # All names are tried, as one may wait for another.
+                return all([self.look_up(folder, name) for name in sorted(names)])  # noqa: C419
+        except OSError as error:
+            self.error = str(error)
+            return False
+
+    def is_disputed(self, gfid: str) -> bool:
+        with self.other.folder(gfid) as folder:
+            try:
+                return misses_names(self.other.attribute(folder, f"trusted.afr.{self.own_id}"))
+            except OSError as error:
+                if error.errno != errno.ENODATA:
+                    raise
+        return False
+
+    def look_up(self, folder: Handle, name: str) -> bool:
+        try:
+            self.pair.look_up(folder, name)
+        except OSError as error:
+            if error.errno not in FINAL:
+                self.error = str(error)
+                return False
+        return True
+
+
+def run(other: str) -> int:
+    """For the server with that address. It connects only if there is something to do."""
+    local, own = gluster.read_local(), read_settings()["address"]
+    if local is None or not {own, other} <= local.bricks.keys():
+        raise Failure("the list of bricks has changed")
+    ids = dict(zip(local.bricks, local.brick_ids, strict=True))
+    if not marked_folders(Path(local.bricks[own]), ids[other]):
+        return 0
+    return CatchUp(local.bricks[own], ids[own], ids[other]).run()

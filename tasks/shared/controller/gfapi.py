@@ -1,0 +1,68 @@
+"""The calls of GlusterFS' client library that catch_up.py needs."""
+
+import ctypes
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+from typing import Any
+from uuid import UUID
+
+Handle = ctypes.c_void_p
+LOG_WARNINGS = 5
+# More than a struct stat, or the value of a mark.
+BUFFER_BYTES = 512
+
+
+class Client:
+    """Connects to the bricks that `volfile` names. It lasts as long as the process."""
+
+    def __init__(self, name: str, volfile: str, log: Path) -> None:
+        self._library = ctypes.CDLL("libgfapi.so.0", use_errno=True)
+        self._buffer = ctypes.create_string_buffer(BUFFER_BYTES)
+        self._fs = self._pointer("glfs_new", name.encode())
+        with NamedTemporaryFile("w") as file:
+            file.write(volfile)
+            file.flush()
+            self._number("glfs_set_logging", self._fs, bytes(log), LOG_WARNINGS)
+            self._number("glfs_set_volfile", self._fs, file.name.encode())
+            self._number("glfs_init", self._fs)
+
+    @contextmanager
+    def folder(self, gfid: str) -> Iterator[Handle]:
+        key = UUID(gfid).bytes
+        handle = self._pointer("glfs_h_create_from_handle", self._fs, key, len(key), self._buffer)
+        try:
+            yield handle
+        finally:
+            self._library.glfs_h_close(handle)
+
+    def look_up(self, folder: Handle, name: str) -> None:
+        """It follows no link."""
+        found = self._pointer(
+            "glfs_h_lookupat", self._fs, folder, os.fsencode(name), self._buffer, 0
+        )
+        self._library.glfs_h_close(found)
+
+    def attribute(self, folder: Handle, name: str) -> bytes:
+        room = self._buffer, ctypes.c_size_t(BUFFER_BYTES)
+        size = self._number("glfs_h_getxattrs", self._fs, folder, name.encode(), *room)
+        return self._buffer.raw[:size]
+
+    def _number(self, name: str, *arguments: Any) -> int:
+        result: int = getattr(self._library, name)(*arguments)
+        if result < 0:
+            raise last_error(name)
+        return result
+
+    def _pointer(self, name: str, *arguments: Any) -> Handle:
+        function = getattr(self._library, name)
+        function.restype = Handle
+        if not (result := function(*arguments)):
+            raise last_error(name)
+        return Handle(result)
+
+
+def last_error(name: str) -> OSError:
+    return OSError(ctypes.get_errno(), f"{name}: {os.strerror(ctypes.get_errno())}")

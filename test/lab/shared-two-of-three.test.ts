@@ -1,0 +1,91 @@
+// A server misses an evening's changes, and another is away in the morning. GlusterFS heals nothing
+// then. All files can be used anyway, and the three copies are the same once all are back.
+import assert from 'node:assert/strict'
+import { labSuite } from '../harness.ts'
+import { Cluster } from './cluster.ts'
+import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
+import { brickOf, untilSafe, untilStatus } from './shared.ts'
+
+const test = labSuite('lab/shared-two-of-three', { campaign: true, timeoutMs: LAB_LIMIT_MS })
+
+const DAY = `mkdir -p kept old/deep gone/deep swapped kind
+  for name in edited replaced deleted moved linked kept/a old/deep/a gone/deep/a swapped/a; do
+    echo day $name >$name; done; ln -s edited link`
+const EVENING = `echo evening >>edited; echo evening >draft; mv draft replaced; rm -r deleted gone
+  mv moved kept/moved; ln linked kept/linked; mv old new; echo evening >new/deep/b
+  mv swapped aside; mkdir swapped; rmdir kind; echo evening >kind; ln -sf replaced link
+  mkdir -p tree/a/b; for at in $(seq 200); do echo $at >tree/a/b/$at; done; chmod 700 tree/a
+  echo evening >"$(printf 'odd \\377 name')"`
+const MORNING = `echo morning >>replaced; echo morning >deleted; mkdir gone; mv tree/a/b/1 kept/1
+  echo morning >tree/a/b/new; rm tree/a/b/2; echo morning >>new/deep/a; echo morning >kept/b`
+const LISTING = `find . -printf '%y %m %p %l\\n' | LC_ALL=C sort | cat -v
+  find . -type f -exec md5sum {} + | LC_ALL=C sort | cat -v`
+const FOLDER = '/shared/public/work'
+
+let cluster: Cluster
+let [one, two, three] = [] as unknown as [TestNode, TestNode, TestNode]
+
+/** In the shared folder, and for comparison on the disk of node 3, which stays on. */
+async function change(script: string): Promise<void> {
+  for (const folder of [FOLDER, '/root/work'])
+    await three.read(`set -e; mkdir -p ${folder}; cd ${folder}; ${script}`)
+}
+
+async function assertSame(node: TestNode, folder = FOLDER): Promise<void> {
+  const list = (on: TestNode, top: string) => on.read(`cd ${top} && { ${LISTING}; } 2>&1`)
+  assert.equal(await list(node, folder), await list(three, '/root/work'), `${node.name}:${folder}`)
+}
+
+async function switchOff(node: TestNode): Promise<void> {
+  await cluster.kill(node)
+  await untilStatus(cluster, /copies up .*down/)
+}
+
+test.before(async () => {
+  cluster = await Cluster.start(3, 'users,shared')
+  ;[one, two, three] = nodesAt(cluster.started, 1, 2, 3) as [TestNode, TestNode, TestNode]
+  await cluster.join(one, two, three)
+  await untilSafe(cluster, one, two, three)
+})
+test.after(() => cluster.started.remove())
+
+test('what one server has missed can be read and changed while another is away', async () => {
+  await change(DAY)
+  await switchOff(one)
+  await change(EVENING)
+  await switchOff(two)
+  await cluster.restart(one)
+  await cluster.ready('shared', ({ notes = [] }) =>
+    notes.some(({ reason }) => reason.includes('2 of 3 copies up (node2 down)')),
+  )
+  for (const node of [one, three]) await assertSame(node)
+  await change(MORNING)
+  for (const node of [one, three]) await assertSame(node)
+})
+
+test('when the third server returns, all three copies become the same', async () => {
+  await cluster.restart(two)
+  await untilSafe(cluster, one, two, three)
+  for (const node of [one, two, three]) {
+    await assertSame(node)
+    await assertSame(node, `${await brickOf(node)}/public/work`)
+  }
+})
+
+test('a folder in which both servers have missed names waits for the third', async () => {
+  await switchOff(one)
+  await change('rm kept/a')
+  await switchOff(two)
+  await cluster.restart(one)
+  await cluster.ready('shared', ({ ready }) => ready === 2)
+  await change('rm kept/b')
+  await switchOff(three)
+  await cluster.restart(two)
+  await untilStatus(cluster, /some files cannot be opened until the third server is back/)
+  await one.read(`test ! -e ${await brickOf(one)}/public/work/kept/b`)
+  await cluster.restart(three)
+  await untilSafe(cluster, one, two, three)
+  for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
+})
+
+test.run()
