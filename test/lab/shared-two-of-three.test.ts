@@ -31,8 +31,9 @@ async function change(script: string): Promise<void> {
     await three.read(`set -e; mkdir -p ${folder}; cd ${folder}; ${script}`)
 }
 
+const list = (on: TestNode, top: string) => on.read(`cd ${top} && { ${LISTING}; } 2>&1`)
+
 async function assertSame(node: TestNode, folder = FOLDER): Promise<void> {
-  const list = (on: TestNode, top: string) => on.read(`cd ${top} && { ${LISTING}; } 2>&1`)
   assert.equal(await list(node, folder), await list(three, '/root/work'), `${node.name}:${folder}`)
 }
 
