@@ -19,6 +19,11 @@
   check_mode: false
   changed_when: false
 
+# Debian's installer leaves the package busybox, which conflicts with busybox-static.
+- name: Find busybox
+  stat: {path: /bin/busybox, get_checksum: false}
+  register: kubernetes_busybox
+
 # Debian's etcd would start on our ports.
 - import_tasks: ../lib/packages.yml
   vars: {packages_wanted: "{{ kubernetes_packages }}", packages_masked: {etcd-server: etcd}}

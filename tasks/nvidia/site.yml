@@ -39,6 +39,7 @@
             name: "{{ role_settings.nvidia_packages | default(nvidia_defaults[nvidia_system[0]]) }}"
             update_cache: true
             install_recommends: false
+            fail_on_autoremove: true
             lock_timeout: 900
           when: not ansible_check_mode
 

@@ -28,10 +28,18 @@
 
     # A node without an archive gets its updates through this role, so a failure here is ignored.
     - name: Install the packages
-      apt: {name: "{{ system_missing }}", update_cache: true, install_recommends: false, lock_timeout: 900}
-      register: system_installed
+      apt:
+        name: "{{ system_missing | difference(['chrony']) }}"
+        update_cache: true
+        install_recommends: false
+        fail_on_autoremove: true
+        lock_timeout: 900
       ignore_errors: "{{ 'python3' not in system_missing }}"
-      when: system_missing | length > 0
+      when: system_missing is not subset(['chrony'])
+
+    - import_tasks: ../lib/chrony.yml
+      ignore_errors: true # noqa ignore-errors
+      when: "'chrony' in system_missing"
 
     - name: Create the folders
       file: {path: "{{ item }}", state: directory, mode: '0755'}
@@ -72,7 +80,7 @@
       systemd: {name: chrony.service, state: started, enabled: true}
       when:
         - system_keeps_time and not system_host.container
-        - "'chrony' not in system_missing or (system_installed is not failed and not ansible_check_mode)"
+        - "'chrony' not in system_missing or (chrony_installed is not failed and not ansible_check_mode)"
 
     # The module timezone would report a change in every run for a zone that is a link, as UTC is.
     - name: Set the time zone

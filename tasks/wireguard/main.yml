@@ -45,6 +45,7 @@
     name: "{{ mesh_missing.stdout_lines }}"
     state: present
     update_cache: true
+    fail_on_autoremove: true
   when: mesh_missing.stdout | length > 0
 
 - import_tasks: key.yml

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../lab/site.ts'
 import { labSuite } from '../harness.ts'
@@ -84,6 +85,36 @@ test('a package on hold counts as installed, and its removal fails', async () =>
 
 test('a virtual package that an installed one provides is present', async () => {
   await assertUnchanged('name=any-slow')
+})
+
+/** Installs an empty package with this line in its control file. */
+const own = (name: string, relation: string): Promise<string> =>
+  node.read(`set -e; cd /srv; mkdir -p ${name}/DEBIAN
+    printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: test\\n${relation}\\nDescription: test\\n' > ${name}/DEBIAN/control
+    dpkg-deb --build ${name}; dpkg -i ${name}.deb`)
+
+/** Runs a file of tasks/lib that has to fail, and gives its output. */
+async function refusalOf(file: string, vars: object = {}): Promise<string> {
+  const play = join(started.lab.folder, 'play.yml')
+  const tasks = [{ import_tasks: join(ROOT, 'tasks/lib', file), vars }]
+  writeFileSync(play, JSON.stringify([{ hosts: 'all', become: true, gather_facts: false, tasks }]))
+  const { exitCode, stdout } = await clusterOs(['run', play, '-i', started.lab.inventory])
+  assert.equal(exitCode, 2, stdout)
+  return stdout
+}
+
+test('a role removes no package, and names those that are in its way', async () => {
+  await own('owned', 'Conflicts: hello')
+  const printed = await refusalOf('packages.yml', { packages_wanted: ['hello'] })
+  assert.match(printed, /install hello: refused, as apt would remove owned/)
+  assert.equal(await node.read(stateOf('owned')), 'install ok installed')
+})
+
+test('chrony does not replace a time daemon that another package needs', async () => {
+  await node.read('systemctl mask chrony')
+  await own('clock', 'Provides: time-daemon')
+  await own('watcher', 'Depends: clock')
+  assert.match(await refusalOf('chrony.yml'), /refused, as apt would remove clock watcher/)
 })
 
 test('an upgrade of nothing is no change, and a source that does not answer gives a warning', async () => {

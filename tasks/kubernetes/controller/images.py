@@ -1,6 +1,7 @@
 """Container images: two tiny ones made of this node's own files, and those that the operator imports.
 
-`pause` holds busybox. `base` adds the C library, which is all that a conda environment needs.
+`pause` holds busybox and the C library, which is all that a conda environment needs. `base` adds
+bash, a locale and busybox' commands.
 """
 
 import hashlib
@@ -61,16 +62,17 @@ def own_images() -> list[bytes]:
     listed = run("dpkg", "-L", "libc6").split()
     libc = [p for p in listed if ".so" in p and "/gconv/" not in p and not p.startswith("/etc")]
     locale = [str(each) for each in Path("/usr/lib/locale/C.utf8").rglob("*") if each.is_file()]
+    # The machine's own busybox may be linked dynamically.
+    pause = [
+        *(linked(name, f"usr/{name}") for name in ("bin", "sbin", "lib", "lib64")),
+        *(copied(path) for path in ["/bin/busybox", *libc] if Path(path).is_file()),
+    ]
     base = [
         entry("tmp", kind=tarfile.DIRTYPE),
-        *(linked(name, f"usr/{name}") for name in ("bin", "sbin", "lib", "lib64")),
+        *pause,
         # A mounted folder follows changes, and a mounted file does not.
         *(linked(f"etc/{name}", f"accounts/{name}") for name in ("passwd", "group")),
-        *(
-            copied(path)
-            for path in ["/bin/busybox", "/bin/bash", *libc, *locale]
-            if Path(path).is_file()
-        ),
+        *(copied(path) for path in ["/bin/bash", *locale] if Path(path).is_file()),
         *(copied(str(path)) for path in Path("/usr/lib").glob("*-linux-gnu/libtinfo.so.6")),
         *(
             linked(f"usr/bin/{name}", "busybox")
@@ -78,8 +80,8 @@ def own_images() -> list[bytes]:
             if name not in ("busybox", "bash")
         ),
     ]
-    pause = image("pause", [copied("/bin/busybox")], ["/usr/bin/busybox", "sleep", "inf"])
-    return [pause, image("base", base, ["sh"])]
+    sleep = ["/usr/bin/busybox", "sleep", "inf"]
+    return [image("pause", pause, sleep), image("base", base, ["sh"])]
 
 
 class Images:

@@ -6,6 +6,11 @@ const REPAIR =
   'DEBIAN_FRONTEND=noninteractive dpkg --force-confdef --force-confold --configure -a; ' +
   'DEBIAN_FRONTEND=noninteractive apt-get -y -q --no-remove --fix-broken install'
 
+/** With `--no-remove`, apt-get's error does not name the packages. Its output does. */
+const NAME_REMOVALS =
+  `! grep -q 'remove is disabled' "$d/err" || echo 'refused, as apt would remove' ` +
+  `$(sed -n '/will be REMOVED/,/^[^ ]/s/^ //p' "$d/out") >&2`
+
 /**
  * The command in a session of its own, with its output in files: it goes on to its end when the run
  * is stopped, and the next apt-get waits for its lock. apt-get reports an interrupted dpkg only
@@ -21,6 +26,7 @@ export function uninterrupted(command: string): string {
   return [
     '( d=$(mktemp -d) || exit',
     `$(command -v setsid >/dev/null && echo setsid -w) sh -c ${quoteWord(inner)} "$d" >/dev/null 2>&1`,
-    'code=$?; cat "$d/out"; cat "$d/err" >&2; rm -rf "$d"; exit $code )',
+    `code=$?; ${NAME_REMOVALS}`,
+    'cat "$d/out"; cat "$d/err" >&2; rm -rf "$d"; exit $code )',
   ].join('\n')
 }
