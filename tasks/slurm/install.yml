@@ -116,10 +116,14 @@
     mode: '0644'
   notify: Reload systemd
 
+- import_tasks: ../lib/chrony.yml
+  when: "'chrony' in packages_missing.stdout_lines"
+
 - name: Install SLURM, munge and Open MPI
   apt:
     name: "{{ slurm_packages }}"
     install_recommends: false
+    fail_on_autoremove: true
     lock_timeout: 900
   when: packages_missing.stdout != ''
 
