@@ -8,6 +8,7 @@ system_apt_timers: [apt-daily.timer, apt-daily-upgrade.timer]
 system_files:
   journald.conf: /etc/systemd/journald.conf.d/cluster-os.conf
   logind.conf: /etc/systemd/logind.conf.d/cluster-os.conf
+  sleep.conf: /etc/systemd/sleep.conf.d/cluster-os.conf
   watchdog.conf: /etc/systemd/system.conf.d/cluster-os.conf
   needrestart.conf: /etc/needrestart/conf.d/cluster-os-system.conf
   kernel-trial.service: /etc/systemd/system/cluster-os-kernel-trial.service
