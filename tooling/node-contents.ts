@@ -1,18 +1,13 @@
 // What a node has before its first role runs: one list for the image and for the lab's base with
 // services. Every difference between the two is an exception here, with its reason.
+import byService from '../tasks/lib/service-packages.json' with { type: 'json' }
 
 /** The lab's plain bases have only these, so that roles install their packages from the archive. */
 export const CORE_PACKAGES = words(`systemd-sysv dbus openssh-server sudo iproute2 nftables
   wireguard-tools procps iputils-ping ca-certificates`)
 
 /** What the built-in roles install: with it in the image, a node needs no archive. */
-export const SERVICE_PACKAGES = words(`chrony munge slurmctld slurmd slurm-client openmpi-bin
-  python3-mpi4py glusterfs-server lmod python3-pip squashfs-tools busybox-static containerd
-  containernetworking-plugins etcd-client etcd-server runc
-  build-essential gfortran cmake pkgconf libopenmpi-dev python3-dev python3-venv
-  git curl rsync unzip nano vim tmux htop man-db manpages manpages-dev less wget zip dos2unix
-  slurmdbd mariadb-server-core mariadb-client
-  prometheus prometheus-alertmanager prometheus-node-exporter`)
+export const SERVICE_PACKAGES: readonly string[] = [...new Set(Object.values(byService).flat())]
 
 const SYSTEM_PACKAGES = words('libpam-systemd logrotate e2fsprogs dosfstools fdisk zstd openssl')
 

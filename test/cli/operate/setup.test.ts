@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import type { HostFacts } from '../../../agent/src/cli/setup/conflicts.ts'
 import type { Dialog } from '../../../agent/src/cli/setup/dialog.ts'
 import { firstUseSteps } from '../../../agent/src/cli/setup/first-use.ts'
-import { type HostFacts, problemsOf } from '../../../agent/src/cli/setup/hosts.ts'
+import { problemsOf } from '../../../agent/src/cli/setup/hosts.ts'
 import { checkSpace } from '../../../agent/src/cli/setup/workstation.ts'
 import { parseSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
@@ -147,6 +148,12 @@ test('each fault of a machine is named', () => {
     [{ ...good, architecture: 'i386' }, /x86-64 or arm64/],
     [{ ...good, free: '1048576' }, /1\.0 GiB free/],
     [{ ...good, time: '1000' }, /clock/],
+    [{ ...good, removes: '', replaces: 'ntpsec' }, /^$/],
+    [{ ...good, removes: 'mysql-client' }, /conflict with mysql-client; .* remove mysql-client$/],
+    [{ ...good, uninstallable: 'E: held' }, /cannot install .*: E: held/],
+    [{ ...good, desktop: 'yes' }, /suspends it when idle; add system to --services/],
+    [{ ...good, ufw: '', network: '10.1.0.0/24' }, /from 10.1.0.0\/24; ufw allow in on cos0$/],
+    [{ ...good, ufw: "ufw allow from 10.1.0.7;ufw allow in on cos0 comment 'mesh';" }, /^$/],
   ]
   for (const [facts, message] of cases) {
     assert.match(problemsOf(facts, { clusterId: 'ours', services: ['slurm'] }).join(), message)

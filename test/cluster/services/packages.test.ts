@@ -1,6 +1,6 @@
 // The package check of tasks/lib, with a stand-in for dpkg-query.
 import assert from 'node:assert/strict'
-import { chmodSync } from 'node:fs'
+import { chmodSync, globSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { runLocal } from '../../engine/playbook/local.ts'
 import { suite } from '../../harness.ts'
@@ -26,5 +26,18 @@ for (const [unless, missing] of [
     assert.equal(exitCode, 0, stdout)
   })
 }
+
+test('each task of a built-in role that installs packages refuses removals', () => {
+  const installs = /^( +)(?:apt|package):(?:.*name:.*|(?:\n\1 .*)+)/gm
+  const careless = globSync('tasks/**/*.yml').filter((file) =>
+    readFileSync(file, 'utf8')
+      .match(installs)
+      ?.some((task) => !task.includes('fail_on_autoremove')),
+  )
+  assert.deepEqual(
+    careless.filter((file) => file !== 'tasks/shared/main.yml'),
+    [],
+  )
+})
 
 test.run()

@@ -5,16 +5,17 @@ import { gibibytes } from '../common/format.ts'
 import { CLOCK_SLACK_S, nowS } from '../common/operator-keys.ts'
 import { parseLogin } from '../remote/logins.ts'
 import { openShell } from '../remote/open-shell.ts'
+import { conflictProbe, conflictsOf, type HostFacts, notesOf } from './conflicts.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import { trustHostKeys } from './host-keys.ts'
 
 const MAX_HOSTS = 256
-const PROBE_MS = 120_000
+const PROBE_MS = 240_000
 /** The node image, which has all services, installs about this much. */
 const MIN_FREE_BYTES = 5 * 2 ** 30
 
-/** apt fetches only the archives' signed indexes, into a folder of its own. */
-const PROBE = `. /etc/os-release
+/** apt fetches its lists into a folder of its own. */
+const probeFor = (services: readonly string[]): string => `. /etc/os-release
 echo "system $ID $VERSION_ID"
 [ -d /run/systemd/system ] && echo "architecture $(dpkg --print-architecture)"
 [ -d /proc/sys/net/ipv6 ] && echo "ipv6 yes"
@@ -25,16 +26,18 @@ if [ -n "$cluster" ]; then echo "cluster $cluster"
 else
   echo accounts $(cut -d : -f 1 /etc/passwd /etc/group)
   lists=$(mktemp -d) && chmod 755 "$lists"
-  said=$(LC_ALL=C timeout 90 apt-get -qq update -o APT::Update::Error-Mode=any \\
-    -o Dir::State::lists="$lists" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \\
-    -o Acquire::Retries=0 \\
-    -o Acquire::Languages=none -o Acquire::IndexTargets::deb::Packages::DefaultEnabled=false \\
-    2>&1 </dev/null) || echo "apt $(echo "$said" | grep -m 1 '^E:' || echo no answer)"
+  apt_get() {
+    LC_ALL=C timeout 150 apt-get -qq -o Dir::State::lists="$lists" -o Acquire::Languages=none \\
+      -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o Acquire::Retries=0 "$@" 2>&1 </dev/null
+  }
+  if said=$(apt_get update -o APT::Update::Error-Mode=any \\
+    -o Acquire::IndexTargets::deb-src::Sources::DefaultEnabled=false)
+  then ${conflictProbe(services)}
+  else echo "apt $(echo "$said" | grep -m 1 '^E:' || echo no answer)"
+  fi
   rm -rf "$lists"
 fi
 echo "time $(date +%s)"`
-
-export type HostFacts = Readonly<Record<string, string>>
 
 export interface Expected {
   /** Undefined before the cluster has keys. */
@@ -57,6 +60,7 @@ export async function checkHosts(
   }
   const logins = hosts.map((host) => parseLogin(host))
   await trustHostKeys(logins, dialog)
+  const probe = probeFor(expected.services)
   const accounts: string[] = []
   let unfit = 0
   for (const login of logins) {
@@ -64,10 +68,13 @@ export async function checkHosts(
     let problems: string[]
     try {
       const shell = await openShell(login, dialog.context)
-      const facts = factsOf(await shell.read(PROBE, PROBE_MS).finally(() => shell.close()))
+      const facts = factsOf(await shell.read(probe, PROBE_MS).finally(() => shell.close()))
       accounts.push(...(facts['accounts']?.split(' ') ?? []))
       problems = problemsOf(facts, expected)
-      if (problems.length === 0) dialog.say(`  ok      ${login.host}: ${describe(facts)}`)
+      if (problems.length === 0) {
+        const notes = notesOf(facts).map((note) => `  note    ${login.host}: ${note}`)
+        dialog.say(`  ok      ${login.host}: ${describe(facts)}`, ...notes)
+      }
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code === 'USAGE') throw error
       const hint = error.code === 'HOST_KEY' ? error.hint : 'it needs SSH, as root or with sudo'
@@ -120,5 +127,6 @@ export function problemsOf(facts: HostFacts, expected: Expected): string[] {
     ],
     [apt !== undefined, `apt-get update fails: ${apt}`],
   ]
-  return rules.filter(([applies]) => applies).map(([, problem]) => problem)
+  const faults = rules.filter(([applies]) => applies).map(([, problem]) => problem)
+  return [...faults, ...conflictsOf(facts, expected.services)]
 }

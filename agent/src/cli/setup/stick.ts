@@ -16,7 +16,7 @@ import { checkFile, installerOf } from '../image/usb.ts'
 import { type Dialog, oneOf, refuse } from './dialog.ts'
 import type { Target } from './keys.ts'
 import type { Step } from './steps.ts'
-import { checkProgram, checkSpace } from './workstation.ts'
+import { checkProgram, checkSpace, withOwnNode } from './workstation.ts'
 
 /** The id of the last step. */
 export const STICK_WRITTEN = 'stick'
@@ -114,7 +114,7 @@ export function stickSteps(target: Target, folder: string, dialog: Dialog): Step
   const distribution = `${RELEASED.distribution.flag.toUpperCase()}=${target.distribution}`
   const build: Step = {
     title: 'build the node image, unless it is up to date',
-    argv: ['make', '-C', checkout, 'image', `BASE=${BASE}`, distribution],
+    argv: [...withOwnNode(), 'make', '-C', checkout, 'image', `BASE=${BASE}`, distribution],
     needsRoot: true,
   }
   const source = image === 'build' ? builtImage(checkout) : image

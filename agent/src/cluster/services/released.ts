@@ -14,6 +14,10 @@ export const RELEASED = {
   updatesRole: 'system',
   /** The role that runs the jobs which `setup` suggests. */
   jobsRole: 'slurm',
+  /** The role that keeps a desktop from suspending its machine. */
+  awakeRole: 'system',
+  /** The role whose network a machine's own firewall must let in. */
+  pods: { role: 'kubernetes', network: '10.42.0.0/16' },
   /** Where `setup --timezone` stores its value. */
   timezone: { role: 'system', setting: 'system_timezone' },
   /** Where `setup` stores the name of a cluster that it creates, for its web pages. */
