@@ -15,6 +15,8 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cluster-os usb cluster-os.img.zst --seed seed.yml -o /dev/sdX': 'not run: needs a stick',
   'disk add': 'not run: needs a disk; lab/vm/upkeep.test.ts runs it with --erase and --force',
   'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
+  'backup rotate-password': 'lab/lost-machine.test.ts runs it, as revoke prints it',
+  'kubernetes rotate-keys': 'as backup rotate-password',
   'make verify': 'runs these tests; CI runs it',
   'make test-release': 'takes hours; it is run for each release',
   'make campaign FOR=2h': 'takes hours; harness/ledger.test.ts runs a short soak',

@@ -6,7 +6,7 @@ import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { ask } from './client.ts'
-import { recover, type SetupFlags, setup } from './setup.ts'
+import { recover, rotatePassword, type SetupFlags, setup } from './setup.ts'
 
 interface BackupFlags extends SetupFlags {
   readonly to?: readonly string[]
@@ -45,6 +45,7 @@ export async function command(
   }
   if (action === 'recover') return recover(word, flags, context)
   if (action === 'setup') await setup(word, flags, context)
+  else if (action === 'rotate-password') await rotatePassword(flags, context)
   else if (action === 'list') await list(word || (flags.at ? '.' : ''), flags, context)
   else if (action === 'restore') await restore(word, flags, context)
   else {

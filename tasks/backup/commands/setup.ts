@@ -1,7 +1,12 @@
 // cluster-os backup setup and recover. Both try the target before the configuration names it, so a
 // mistake leaves the earlier one in use, and a half-restored cluster is never backed up.
 import { join } from 'node:path'
-import { operatorFolder, placeOf } from '../../../agent/src/cli/common/operator-keys.ts'
+import {
+  nowS,
+  operatorFolder,
+  operatorHand,
+  placeOf,
+} from '../../../agent/src/cli/common/operator-keys.ts'
 import {
   activeConfig,
   applyDocument,
@@ -16,7 +21,7 @@ import type { Status } from '../../../agent/src/cluster/agent/control/server.ts'
 import { askOnce } from '../../../agent/src/cluster/client/control-client.ts'
 import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
 import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
-import { putPrivate } from '../../../agent/src/cluster/identity/files/operator-store.ts'
+import { putPrivate, setAside } from '../../../agent/src/cluster/identity/files/operator-store.ts'
 import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
@@ -77,41 +82,97 @@ function useTarget(target: Target, flags: SetupFlags, context: CommandContext): 
   return change(edit, flags, context)
 }
 
+/** The operator's recovery file, as it was before this command. */
+function recoveryFile(flags: SetupFlags, context: CommandContext) {
+  const folder = operatorFolder(flags, context)
+  const cluster = nodeIdOf(folder.cluster().clusterId)
+  const file = placeOf(flags.out ?? join(folder.path, 'recovery.json'))
+  const read = (): string | undefined =>
+    fileKind(file) && readRecovery(file, cluster).target.secrets['password']
+  return {
+    file,
+    password: read(),
+    /** One with another password is kept, as it may open an earlier target. */
+    write: (target: Target): void => {
+      if (read() !== target.secrets['password']) setAside(file, nowS())
+      putPrivate(file, Buffer.from(recoveryText({ cluster, target })))
+    },
+    advice:
+      `recovery file: ${escapeLine(file)}\n` +
+      `Keep a copy of it, and of ${escapeLine(folder.path)}, outside the cluster.\n` +
+      'Without it, the backups cannot be read once the cluster is lost.\n',
+  }
+}
+
+/** Its address is empty if none is set up. */
+async function configuredTarget(flags: SetupFlags, context: CommandContext): Promise<Target> {
+  const { discoverySecret } = operatorFolder(flags, context).cluster()
+  const role = (await activeDocument(flags, context)).roles.get(ROLE)
+  const address = role?.vars['backup_target']
+  const secrets = Object.entries(role?.secrets ?? {}).map(
+    ([name, sealed]) => [name, openValue(sealed, discoverySecret) ?? ''] as const,
+  )
+  return {
+    address: typeof address === 'string' ? address : '',
+    secrets: Object.fromEntries(secrets),
+  }
+}
+
+const withPassword = ({ address, secrets }: Target, password: string): Target => ({
+  address,
+  secrets: { ...secrets, password },
+})
+
 export async function setup(
   address: string,
   flags: SetupFlags,
   context: CommandContext,
 ): Promise<void> {
-  const folder = operatorFolder(flags, context)
-  const { clusterId, discoverySecret } = folder.cluster()
-  const cluster = nodeIdOf(clusterId)
-  const file = placeOf(flags.out ?? join(folder.path, 'recovery.json'))
-  const before = fileKind(file) && readRecovery(file, cluster).target
-  const configured = (await activeDocument(flags, context)).roles.get(ROLE)
-  const sealed = configured?.secrets?.['password']
-  // The password stays, so that every copy of the recovery file opens every backup.
-  const password = before?.secrets['password'] ?? (sealed && openValue(sealed, discoverySecret))
-  const target = await readTarget(address, password ?? randomToken(32), flags)
-  const write = (): void => putPrivate(file, Buffer.from(recoveryText({ cluster, target })))
+  const recovery = recoveryFile(flags, context)
+  const configured = await configuredTarget(flags, context)
+  // The password stays, so that every copy of the recovery file opens every backup. This machine's
+  // file may be from before a rotation, so it counts only where the configured one does not open.
+  const password = configured.secrets['password'] || recovery.password
+  let target = await readTarget(address, password ?? randomToken(32), flags)
   // A new password is saved before there is a repository that only it opens.
-  if (!password) write()
+  if (!password) recovery.write(target)
   await change((text) => text, flags, context)
-  const count = await ask<number>({ ask: 'setup', target }, context)
-  if (count > 0 && !configured?.vars['backup_target'] && flags.force !== true) {
-    if (before === undefined) write()
+  const open = (): Promise<number> => ask<number>({ ask: 'setup', target }, context)
+  const count = await open().catch((error: unknown) => {
+    if (!recovery.password || !String(error).includes('wrong password')) throw error
+    target = withPassword(target, recovery.password)
+    return open()
+  })
+  if (count > 0 && configured.address === '' && flags.force !== true) {
+    if (recovery.password === undefined) recovery.write(target)
     throw new ClusterError('BACKUP', 'the target has backups from before this cluster was set up', {
-      hint: `to restore them: cluster-os backup recover ${file}; to add to them, use --force`,
+      hint: `to restore them: cluster-os backup recover ${recovery.file}; to add to them, use --force`,
     })
   }
-  write()
+  recovery.write(target)
   await useTarget(target, flags, context)
-  context.write(
-    `recovery file: ${escapeLine(file)}\n` +
-      `Keep a copy of it, and of ${escapeLine(folder.path)}, outside the cluster.\n` +
-      'Without it, the backups cannot be read once the cluster is lost.\n' +
-      'Making the first backup; it goes on after Ctrl-C.\n',
-  )
+  context.write(`${recovery.advice}Making the first backup; it goes on after Ctrl-C.\n`)
   context.write(`${escapeLine(await ask({ ask: 'backup' }, context))}\n`)
+}
+
+/** Both passwords open the backups until the last step, so it can be interrupted and repeated. */
+export async function rotatePassword(flags: SetupFlags, context: CommandContext): Promise<void> {
+  const recovery = recoveryFile(flags, context)
+  const old = await configuredTarget(flags, context)
+  if (old.address === '') {
+    throw new ClusterError('BACKUP', 'no target is set up', {
+      hint: 'cluster-os backup setup TARGET',
+    })
+  }
+  const folder = operatorFolder(flags, context)
+  await operatorHand(folder, folder.cluster(), flags, context)
+  const password = randomToken(32)
+  const target = withPassword(old, password)
+  await ask({ ask: 'add-key', target: old, password }, context)
+  recovery.write(target)
+  await useTarget(target, flags, context)
+  await ask({ ask: 'remove-keys', target }, context)
+  context.write(`${recovery.advice}Earlier copies of it no longer open these backups.\n`)
 }
 
 export async function recover(

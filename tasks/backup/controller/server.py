@@ -7,6 +7,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
+import keys
 import parts
 import recover
 import restore
@@ -79,6 +80,11 @@ class Server:
         with opened(target, may_create=ask == "setup") as repository:
             if ask == "setup":
                 return len(repository.backups())
+            if ask in ("add-key", "remove-keys"):
+                with self._jobs.turn("change of the password", say):
+                    if ask == "add-key":
+                        return keys.add(repository, request["password"])
+                    return keys.remove_others(repository)
             backup = recover.chosen(backups := repository.backups(), at)
             with self._jobs.turn("recovery", say) as report:
                 if ask == "prepare":

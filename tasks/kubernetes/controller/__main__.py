@@ -1,5 +1,5 @@
 """cluster-os-kubernetes [serve] | stop | end-pods | leave | purge | snapshot | issue NAME...
-cluster-os-kubernetes recover [SNAPSHOT [TOKEN_FILE]]"""
+cluster-os-kubernetes rotate-keys | recover [SNAPSHOT [TOKEN_FILE]]"""
 
 import os
 import sys
@@ -7,7 +7,7 @@ from pathlib import Path
 
 from cluster_os.system import Failure
 
-from . import hooks, operations, poweroff
+from . import hooks, operations, poweroff, rotate
 from .common import ROLE
 from .service import Service
 
@@ -35,6 +35,8 @@ def main(words: list[str]) -> int:
             operations.purge()
         case ["snapshot"]:
             print(operations.snapshot())
+        case ["rotate-keys"]:
+            rotate.rotate_keys()
         case ["recover", *files] if len(files) <= 2:
             snapshot, token, *_ = (Path(f).resolve() if f else None for f in [*files, "", ""])
             operations.recover(snapshot, token)

@@ -38,7 +38,9 @@ def backup(verb: str, folder: Path) -> int:
         saved = read_json(folder / ABOUT)
         if saved["distribution"] != member.distribution:
             raise Failure(f"the backup is of {saved['distribution']}, not of {member.distribution}")
-        operations.restore(folder / SNAPSHOT, saved["keys"], member, plan, view)
+        known = distribution_of(member.distribution).keys
+        keys = {name: text for name, text in saved["keys"].items() if name in known}
+        operations.restore(folder / SNAPSHOT, keys, member, plan, view)
         return 0
     distribution = distribution_of(member.distribution)
     shutil.copyfile(distribution.snapshot(), folder / SNAPSHOT)

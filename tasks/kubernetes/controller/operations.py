@@ -7,7 +7,7 @@ import shutil
 import signal
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
@@ -124,14 +124,23 @@ def controller_stopped() -> Iterator[None]:
         systemctl("start", SERVICE)
 
 
-def restore(file: Path, keys: dict[str, str], member: Member, plan: Plan, view: View) -> None:
-    """Under a new cluster id, so that all nodes join again, with the snapshot's authority."""
+def restore(
+    file: Path,
+    keys: dict[str, str],
+    member: Member,
+    plan: Plan,
+    view: View,
+    edit: Callable[[], None] = lambda: None,
+) -> None:
+    """Under a new cluster id, so that all nodes join again, with the authority in `keys`.
+    `edit` runs before the API server starts."""
     distribution = distribution_of(member.distribution)
     with controller_stopped():
         stop()
-        for name in keys.keys() & distribution.keys:
-            write_file(STATE / name, keys[name])
+        for name, text in keys.items():
+            write_file(STATE / name, text)
         distribution.restore(view.me, file)
+        edit()
         cluster, epoch = secrets.token_hex(8), plan.epoch + 1
         replace(plan, cluster=cluster, epoch=epoch, serial=0, servers=(view.me.id,)).save()
         replace(member, cluster=cluster, epoch=epoch, identity="", stamp="").save()

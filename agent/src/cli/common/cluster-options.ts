@@ -142,6 +142,7 @@ export const CLUSTER_OPTIONS = {
   revoke: [
     ...SIGNING,
     ['--explain', 'sign nothing; check that all members have dropped the node'],
+    ['--secrets', 'sign nothing; list the secrets to replace after a node is lost'],
     SOCKET,
   ],
   leave: [['--drain', 'stop accepting jobs and wait for running ones first'], SOCKET],

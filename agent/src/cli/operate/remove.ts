@@ -11,7 +11,7 @@ import { type OperatingFlags, operatorFolder, operatorHand } from '../common/ope
 import { memberName } from '../node/health.ts'
 import { askMembers, memberNamed } from '../node/members.ts'
 import { awaitConverged } from '../node/services.ts'
-import { MIN_DIGITS, revokeNode } from '../operator/revoke.ts'
+import { MIN_DIGITS, revokeNode, SECRETS_LATER } from '../operator/revoke.ts'
 import { explainRevocation } from '../operator/revoke-explain.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 
@@ -60,6 +60,7 @@ export async function removeCommand(
   if (flags.wait !== false) {
     await awaitConverged({ ...flags, wait: true, timeout: SETTLED_WITHIN }, context)
   }
+  if (!isPresent(member)) context.write(`${SECRETS_LATER}\n`)
   context.write(`${name} is removed. To clean the machine, run there: apt purge cluster-os\n`)
   return 0
 }

@@ -23,6 +23,7 @@ import {
   operatorHand,
 } from '../common/operator-keys.ts'
 import { memberNamed } from '../node/members.ts'
+import { printKnownSecrets } from './known-secrets.ts'
 import { revocationDate } from './revocation-date.ts'
 import { explainRevocation } from './revoke-explain.ts'
 
@@ -30,7 +31,11 @@ export type RevokeFlags = OperatingFlags &
   AskFlags & {
     /** Asks all members what they still have of it, until none has anything. */
     readonly explain?: boolean
+    readonly secrets?: boolean
   }
+
+export const SECRETS_LATER =
+  'If the machine is lost, list the secrets to replace: cluster-os revoke --secrets'
 
 /** Answers the exit code. */
 export async function revokeCommand(
@@ -38,10 +43,19 @@ export async function revokeCommand(
   flags: RevokeFlags,
   context: CommandContext,
 ): Promise<number> {
+  if (flags.secrets === true) {
+    await printKnownSecrets(flags, context)
+    return 0
+  }
   const earlier = flags.explain === true ? revokedAs(text ?? '', flags, context) : undefined
   const [id, name] = earlier === undefined ? await nodeOf(text ?? '', flags, context) : [earlier]
   if (flags.explain === true) return explainRevocation(id, flags, context)
   await revokeNode(id, name, flags, context)
+  // The revocation stands, also if no member answers.
+  await printKnownSecrets(flags, context).catch((error: unknown) => {
+    if (!(error instanceof ClusterError)) throw error
+    context.write(`${SECRETS_LATER}\n`)
+  })
   return 0
 }
 

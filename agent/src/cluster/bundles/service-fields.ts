@@ -16,6 +16,7 @@ import {
   type LeaderSpec,
   type PortRange,
   parsePorts,
+  type ReplacementSpec,
   SECRET_NAME,
   type SecretSpec,
   type SelftestSpec,
@@ -44,6 +45,7 @@ export const SERVICE_KEYS = [
   'selftest',
   'commands',
   'secrets',
+  'after_revoke',
   'ready',
   'publish',
   'recheck_on',
@@ -136,6 +138,7 @@ export function readService(fields: Fields, kind: FileKind, name: string): Servi
     secrets: fields.maybe('secrets', secretsOf(kind)) ?? {},
     hasUsers: false,
     ...fields.maybe('users', usersOf(fields)),
+    ...some('afterRevoke', fields.maybe('after_revoke', listOf(MAX_ITEMS, replacementOf(kind)))),
     ...some('leader', readLeader(fields)),
     ...readController(fields, kind),
     ...some('commands', fields.maybe('commands', commandsOf(kind))),
@@ -233,12 +236,13 @@ function pairsOf<T>(keys: FieldReader<string>, values: FieldReader<T>): FieldRea
 
 const verb = matching(/^[a-z][a-z0-9-]{0,31}$/, 'names of lowercase letters, digits and dashes')
 
+const line = matching(/^\P{Cc}+$/u, 'one line of text')
+
 const hooks: FieldReader<Record<string, string>> = (node, fail) =>
   Object.fromEntries(pairsOf(verb, path)(node, fail))
 
 function commandsOf(kind: FileKind): FieldReader<CommandSpec[]> {
   const names = ['about', 'program', 'bundled', 'waits', 'usage', 'actions', 'options', 'examples']
-  const line = matching(/^\P{Cc}+$/u, 'one line of text')
   const usage = matching(/^(?:\[\w+\] )*\[(?:\.{3})?\w+\]$/, 'words such as "[name] [...files]"')
   const flag = matching(
     /^--(?!(?:via|via-options|cluster|help|version)(?: |$))[a-z][a-z0-9-]+(?: <[\w=-]+>)?$/,
@@ -284,6 +288,16 @@ function readLeader(fields: Fields): LeaderSpec | undefined {
     ...some('group', fields.maybe('leader_group', group)),
     ...some('ready', fields.maybe('leader_ready', path)),
     ...some('nodeRole', fields.maybe('leader_role', role)),
+  }
+}
+
+function replacementOf(kind: FileKind): FieldReader<ReplacementSpec> {
+  const own = { ...kind, what: 'replacement', names: ['about', 'command', 'secrets'] }
+  const names = listOf(MAX_ITEMS, matching(SECRET_NAME, 'names of secrets'))
+  return (node) => {
+    const fields = new Fields(node, own)
+    const secrets = fields.maybe('secrets', names) ?? []
+    return { about: fields.get('about', line), command: fields.get('command', line), secrets }
   }
 }
 

@@ -9,6 +9,14 @@ export interface SecretSpec {
   readonly rotate: 'on-revoke' | 'never'
 }
 
+/** A secret that the operator replaces after a revocation. */
+export interface ReplacementSpec {
+  readonly about: string
+  readonly command: string
+  /** The role's secrets that the command replaces. If any are named, it needs one of them. */
+  readonly secrets: readonly string[]
+}
+
 export interface LeaderSpec {
   /** systemd units that run on the leader alone. */
   readonly units: readonly string[]
@@ -68,6 +76,7 @@ export interface ServiceSpec {
   readonly after: readonly string[]
   readonly leader?: LeaderSpec
   readonly secrets: Readonly<Record<string, SecretSpec>>
+  readonly afterRevoke?: readonly ReplacementSpec[]
   /** A program that keeps running, gets views and answers with statuses. */
   readonly controller?: string
   readonly controllerUnit?: string
