@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { Cluster } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
-import { brickOf, untilSafe, untilStatus } from './shared.ts'
+import { asUser, brickOf, untilSafe, untilStatus } from './shared.ts'
 
 const test = labSuite('lab/shared-two-of-three', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
@@ -15,26 +15,30 @@ const EVENING = `echo evening >>edited; echo evening >draft; mv draft replaced; 
   mv moved kept/moved; ln linked kept/linked; mv old new; echo evening >new/deep/b
   mv swapped aside; mkdir swapped; rmdir kind; echo evening >kind; ln -sf replaced link
   mkdir -p tree/a/b; for at in $(seq 200); do echo $at >tree/a/b/$at; done; chmod 700 tree/a
+  chmod 600 edited replaced; chmod 640 kept/a
   echo evening >"$(printf 'odd \\377 name')"`
 const MORNING = `echo morning >>replaced; echo morning >deleted; mkdir gone; mv tree/a/b/1 kept/1
   echo morning >tree/a/b/new; rm tree/a/b/2; echo morning >>new/deep/a; echo morning >kept/b`
-const LISTING = `find . -printf '%y %m %p %l\\n' | LC_ALL=C sort | cat -v
+const LISTING = `find . -printf '%y %m %u %g %p %l\\n' | LC_ALL=C sort | cat -v
   find . -type f -exec md5sum {} + | LC_ALL=C sort | cat -v`
 const FOLDER = '/shared/public/work'
+const LOCAL = '/home/ops/work'
 
 let cluster: Cluster
 let [one, two, three] = [] as unknown as [TestNode, TestNode, TestNode]
 
-/** In the shared folder, and for comparison on the disk of node 3, which stays on. */
+/** As a user: in the shared folder, and for comparison on the disk of node 3, which stays on. */
 async function change(script: string): Promise<void> {
-  for (const folder of [FOLDER, '/root/work'])
-    await three.read(`set -e; mkdir -p ${folder}; cd ${folder}; ${script}`)
+  for (const folder of [FOLDER, LOCAL])
+    await three.read(asUser('ops', `set -e; mkdir -p ${folder}; cd ${folder}; ${script}`))
 }
 
-const list = (on: TestNode, top: string) => on.read(`cd ${top} && { ${LISTING}; } 2>&1`)
+/** Only root can enter a brick. */
+const list = (on: TestNode, top: string) =>
+  on.read(asUser(top === FOLDER ? 'ops' : 'root', `cd ${top} && { ${LISTING}; } 2>&1`))
 
 async function assertSame(node: TestNode, folder = FOLDER): Promise<void> {
-  assert.equal(await list(node, folder), await list(three, '/root/work'), `${node.name}:${folder}`)
+  assert.equal(await list(node, folder), await list(three, LOCAL), `${node.name}:${folder}`)
 }
 
 async function switchOff(node: TestNode): Promise<void> {

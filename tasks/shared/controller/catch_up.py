@@ -29,6 +29,8 @@ OPTIONS = {
     "quorum-type": "fixed",
     "quorum-count": "2",
 }
+# A mark counts the missed changes of content, attributes and names.
+ATTRIBUTES, NAMES = slice(4, 8), slice(8, 12)
 # The name is gone from both bricks, or neither copy of it is known to be right.
 FINAL = (errno.ENOENT, errno.ESTALE, errno.EIO)
 
@@ -46,23 +48,18 @@ def volfile_for(whole: str, ids: list[str]) -> str:
     return "".join(f"volume {name}\n{body}end-volume\n" for name, body in kept.items())
 
 
-def misses_names(mark: bytes) -> bool:
-    """A mark counts the missed changes of content, attributes and names."""
-    return any(mark[8:12])
-
-
-def marked_folders(brick: Path, other_id: str) -> dict[str, Path]:
-    """By gfid, and parents first: this brick's folders in which the other has missed names."""
+def marked(brick: Path, other_id: str, part: slice) -> dict[str, Path]:
+    """By gfid, and parents first: this brick's entries of which the other has missed that part."""
     found = {}
     for gfid in os.listdir(brick / INDEX):
-        link = brick / ".glusterfs" / gfid[:2] / gfid[2:4] / gfid
+        path = brick / ".glusterfs" / gfid[:2] / gfid[2:4] / gfid
         with suppress(OSError):
-            # A user's link has a second name.
-            about = link.lstat()
+            # That of a folder is a link. A user's link has a second name.
+            about = path.lstat()
             if stat.S_ISLNK(about.st_mode) and about.st_nlink == 1:
-                folder = Path(os.path.realpath(link))
-                if misses_names(os.getxattr(folder, f"trusted.afr.{other_id}")):
-                    found[gfid] = folder
+                path = Path(os.path.realpath(path))
+            if any(os.getxattr(path, f"trusted.afr.{other_id}", follow_symlinks=False)[part]):
+                found[gfid] = path
     return dict(sorted(found.items(), key=lambda pair: len(pair[1].parts)))
 
 
@@ -100,10 +97,23 @@ class CatchUp:
                     done.add(gfid)
             if len(done) == count:
                 raise Failure(self.error)
+        for gfid, path in marked(self.brick, self.other_id, ATTRIBUTES).items():
+            self.copy_owner(gfid, path)
         return len(self.disputed)
 
+    def copy_owner(self, gfid: str, path: Path) -> None:
+        """A repaired name belongs to root, and each brick checks a user's rights by itself."""
+        try:
+            if not self.is_disputed(gfid, ATTRIBUTES):
+                with self.other.open(gfid) as entry:
+                    self.other.copy_owner(path, entry)
+        except OSError as error:
+            if error.errno not in FINAL:
+                raise Failure(str(error)) from error
+
     def due(self, done: set[str]) -> dict[str, Path]:
-        return {k: v for k, v in marked_folders(self.brick, self.other_id).items() if k not in done}
+        folders = marked(self.brick, self.other_id, NAMES)
+        return {k: v for k, v in folders.items() if k not in done}
 
     def changed_names(self, gfid: str) -> set[str]:
         return names_in(self.brick / CHANGED_NAMES / gfid)
@@ -113,20 +123,20 @@ class CatchUp:
         if not names:
             return True
         try:
-            if self.is_disputed(gfid):
+            if self.is_disputed(gfid, NAMES):
                 self.disputed.add(gfid)
                 return True
-            with self.pair.folder(gfid) as folder:
+            with self.pair.open(gfid) as folder:
                 # All names are tried, as one may wait for another.
                 return all([self.look_up(folder, name) for name in sorted(names)])  # noqa: C419
         except OSError as error:
             self.error = str(error)
             return False
 
-    def is_disputed(self, gfid: str) -> bool:
-        with self.other.folder(gfid) as folder:
+    def is_disputed(self, gfid: str, part: slice) -> bool:
+        with self.other.open(gfid) as entry:
             try:
-                return misses_names(self.other.attribute(folder, f"trusted.afr.{self.own_id}"))
+                return any(self.other.attribute(entry, f"trusted.afr.{self.own_id}")[part])
             except OSError as error:
                 if error.errno != errno.ENODATA:
                     raise
@@ -148,6 +158,6 @@ def run(other: str) -> int:
     if local is None or not {own, other} <= local.bricks.keys():
         raise Failure("the list of bricks has changed")
     ids = dict(zip(local.bricks, local.brick_ids, strict=True))
-    if not marked_folders(Path(local.bricks[own]), ids[other]):
+    if not any(marked(Path(local.bricks[own]), ids[other], part) for part in (NAMES, ATTRIBUTES)):
         return 0
     return CatchUp(local.bricks[own], ids[own], ids[other]).run()

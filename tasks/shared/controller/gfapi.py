@@ -13,6 +13,8 @@ Handle = ctypes.c_void_p
 LOG_WARNINGS = 5
 # More than a struct stat, or the value of a mark.
 BUFFER_BYTES = 512
+# GFAPI_SET_ATTR_MODE, _UID and _GID.
+MODE_AND_OWNER = 0x7
 
 
 class Client:
@@ -30,7 +32,7 @@ class Client:
             self._number("glfs_init", self._fs)
 
     @contextmanager
-    def folder(self, gfid: str) -> Iterator[Handle]:
+    def open(self, gfid: str) -> Iterator[Handle]:
         key = UUID(gfid).bytes
         handle = self._pointer("glfs_h_create_from_handle", self._fs, key, len(key), self._buffer)
         try:
@@ -49,6 +51,12 @@ class Client:
         room = self._buffer, ctypes.c_size_t(BUFFER_BYTES)
         size = self._number("glfs_h_getxattrs", self._fs, folder, name.encode(), *room)
         return self._buffer.raw[:size]
+
+    def copy_owner(self, source: Path, target: Handle) -> None:
+        """With the mode. The C library fills the struct, whose layout depends on the machine."""
+        if ctypes.CDLL(None, use_errno=True).lstat(bytes(source), self._buffer) < 0:
+            raise last_error("lstat")
+        self._number("glfs_h_setattrs", self._fs, target, self._buffer, MODE_AND_OWNER)
 
     def _number(self, name: str, *arguments: Any) -> int:
         result: int = getattr(self._library, name)(*arguments)

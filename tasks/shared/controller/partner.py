@@ -27,6 +27,7 @@ class Partner:
         self.note = ""
         # The partner that has all names. It misses no more, as a change needs both of the two.
         self._done = ""
+        self._other = ""
         self._is_running = False
         self._retry_at, self._retry_s = 0.0, float(FIRST_RETRY_S)
 
@@ -35,10 +36,22 @@ class Partner:
         """Also between the first tries, which fail while a brick is starting."""
         return self._is_running or FIRST_RETRY_S < self._retry_s < MAX_RETRY_S
 
+    @property
+    def sent_to(self) -> list[str]:
+        """Published. After repeated failures the partner need not wait either."""
+        return [self._other] if self._other and not self.is_busy else []
+
+    def awaited(self, view: View) -> str:
+        """Why this server may still lack names, while its partner has not sent them."""
+        sent_to = view.report(self._other).sent_to if self._other else None
+        if sent_to is None or view.address in sent_to:
+            return ""
+        return f"waiting for {view.names([self._other])} to send the names of missed files"
+
     def update(self, view: View, state: NodeState) -> None:
         if self._is_running:
             return
-        other = partner_of(view, state)
+        other = self._other = partner_of(view, state)
         if not other:
             self.note, self._done, self._retry_at, self._retry_s = "", "", 0, FIRST_RETRY_S
             return

@@ -63,6 +63,8 @@ class Shared(Controller):
             raise Failure(reason)
         if partner.is_busy and not cluster.paused:
             raise Waiting(partner.note)
+        if (awaited := partner.awaited(view)) and not cluster.paused:
+            raise Waiting(awaited)
 
     def take_steps(self, view: View) -> str:
         """Takes each step at most once, and returns the failures."""

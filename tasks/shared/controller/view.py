@@ -63,6 +63,8 @@ class Report:
     need: Size | None = None
     # The size of its whole copy, while another is filling.
     holds: Size | None = None
+    # The server to which it has sent the missed names: partner.py. Earlier releases send none.
+    sent_to: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True)
@@ -167,6 +169,7 @@ def report_of(value: object, own: str) -> Report | None:
         size_of(value.get("room")),
         size_of(value.get("need")),
         size_of(value.get("holds")),
+        addresses_of(value["sent_to"], own) if "sent_to" in value else None,
     )
 
 
