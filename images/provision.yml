@@ -84,6 +84,8 @@
       shell: |
         set -e
         systemctl --no-reload disable {{ image_service_units | map('quote') | join(' ') }}
+        # nfs-common brings it, and a mount of NFS 3 starts it.
+        systemctl --no-reload disable rpcbind.service rpcbind.socket
         systemctl --no-reload mask systemd-networkd-wait-online.service
         systemctl --no-reload enable systemd-networkd.service cluster-os-first-boot.service \
           cluster-os-first-boot-end.service cluster-os-console.service cluster-os-stick-artifacts.service

@@ -77,6 +77,10 @@ export const IMAGE_ONLY = {
     reason: "it would load its profiles into the host's kernel",
     packages: ['apparmor'],
   },
+  nfs: {
+    reason: "the host's kernel may lack NFS",
+    packages: ['nfs-common'],
+  },
   smart: {
     reason: 'a container has no disks of its own',
     packages: ['smartmontools'],

@@ -7,16 +7,20 @@ They lie in a folder that only root can write, so no link of a user leads root e
 import grp
 import os
 import stat
+import time
 from pathlib import Path
 
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import log, write_file
+from cluster_os.view import Values
 from system import MOUNT, NAME, STATE, read_object, write_json
 from view import View
 
 GROUPS = MOUNT / "groups"
 # The volume, and the groups whose folders this node has seen to.
 DONE = STATE / "group-folders-v2.json"
+# For folders that an NFS server has refused.
+RETRY_S = 60
 # The playbook includes it in Git's settings.
 HANDOUTS = Path(f"/etc/cluster-os-{NAME}-handouts.gitconfig")
 
@@ -41,7 +45,18 @@ def wanted(view: View) -> dict[str, list[int]]:
 
 def are_due(view: View, source: str) -> bool:
     groups = wanted(view)
-    return bool(groups) and read_object(DONE) != {"source": source, "groups": groups}
+    done = read_object(DONE)
+    if done.get("refused") and time.time() - DONE.stat().st_mtime > RETRY_S:
+        return True
+    return bool(groups) and (done.get("source"), done.get("groups")) != (source, groups)
+
+
+def warnings() -> list[Values]:
+    if not (names := read_object(DONE).get("refused")):
+        return []
+    what = f"the file server refuses to make the folders of {', '.join(names[:5])} in {GROUPS}"
+    fix = "export it with no_root_squash, and delete any of these that root does not own"
+    return [{"what": what, "fix": fix}]
 
 
 def make_folder(path: Path, gid: int, mode: int) -> None:
@@ -61,7 +76,7 @@ def claim(path: Path, mode: int) -> bool:
 
 def make(view: View, source: str) -> None:
     """A folder that cannot be made holds up no home and no job. It is tried again at the next change."""
-    groups = wanted(view)
+    groups, refused = wanted(view), []
     for name, (members, teachers) in groups.items():
         try:
             if not claim(GROUPS, 0o755) or not claim(GROUPS / name, 0o750):
@@ -74,4 +89,6 @@ def make(view: View, source: str) -> None:
                 make_folder(GROUPS / name / "teachers", teachers, 0o2770)
         except OSError as error:
             log(f"{GROUPS / name} is left as it is: {error}")
-    write_json(DONE, {"source": source, "groups": groups})
+            refused += [name] if view.nfs else []
+    write_json(DONE, {"source": source, "groups": groups, "refused": refused})
+    DONE.touch()

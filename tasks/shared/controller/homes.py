@@ -115,6 +115,8 @@ def as_user(account: pwd.struct_passwd, *argv: str) -> None:
 def make_home(account: pwd.struct_passwd, home: Path) -> None:
     """Several nodes may do this at once."""
     if not home.exists():
+        # An NFS server may have refused it until now.
+        home.parent.mkdir(mode=0o755, exist_ok=True)
         home.mkdir(mode=0o700, exist_ok=True)
     if home.stat().st_uid == 0 and not any(home.iterdir()):
         os.chown(home, account.pw_uid, account.pw_gid)

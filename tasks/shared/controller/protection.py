@@ -10,7 +10,7 @@ from heal_progress import HealProgress
 from node import NodeState
 from partner import Partner
 from sizes import Sizes
-from space import HomeSizes, Space, listed, space_of
+from space import RESERVE, HomeSizes, Space, listed, space_of, write_reserve
 from system import MOUNT, NAME
 from view import View
 
@@ -31,9 +31,11 @@ class Protection:
         volume, self.space = state.volume, Space()
         if not (volume and state.local and state.is_server):
             self.heal.forget()
+            RESERVE.unlink(missing_ok=True)
             return {}
         brick = state.local.bricks[view.address]
         self.space = space_of(os.statvfs(brick), view.reserve)
+        write_reserve(brick, view.reserve)
         self.heal.update(view, volume, brick)
         warnings, last_good = [], {}
         if state.is_actor or self.space.is_low:
@@ -55,6 +57,7 @@ class Protection:
             warnings += self.sizes.warnings(view, volume)
         return {
             **({"holds": list(holds)} if (holds := self.heal.holds.result) else {}),
+            "sent_to": self.partner.sent_to,
             "full": self.space.is_full,
             "large_homes": self._homes.above(view.home_limit) if state.is_actor else {},
             "protection": {"warnings": warnings, "last_good": last_good},

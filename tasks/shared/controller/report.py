@@ -6,6 +6,7 @@ from typing import Any
 
 import decide
 import gluster
+import group_folders
 import homes
 import leases
 import units
@@ -102,7 +103,8 @@ def published(
 ) -> dict[str, Any]:
     if view.nfs:
         export = f"NFS export {view.nfs}: its server decides whether the files survive"
-        return {"status": "; ".join([export, *home_notes(view)])}
+        status = "; ".join([export, *home_notes(view)])
+        return {"status": status, "protection": {"warnings": group_folders.warnings()}}
     state = read_state(view)
     # glusterd rewrites its files when it catches up with a peer.
     is_away = lacks_disk(view)

@@ -1,5 +1,6 @@
 """The free space of this server's brick, and the homes that are above their soft limit."""
 
+import json
 import os
 import subprocess
 from dataclasses import dataclass
@@ -13,6 +14,8 @@ from view import PLAIN_NAME, View, matches
 
 # One file for each home above the limit, which login shells print.
 NOTICES = RUN / "notices"
+# For the role slurm, whose jobs may have their scratch space on the same disk.
+RESERVE = RUN / "reserve-v1.json"
 MAX_HOMES = 100
 COUNT_EVERY_S = 3600
 # While a home is above the limit or space is low, so that tidying up shows soon.
@@ -42,6 +45,14 @@ def space_of(disk: os.statvfs_result, reserve: str) -> Space:
     inodes = disk.f_ffree / disk.f_files if disk.f_files else 1
     is_full = free <= kept or inodes < 0.05
     return Space(is_full, is_full or free - kept < (total - kept) / 10 or inodes < 0.1)
+
+
+def write_reserve(brick: str, reserve: str) -> None:
+    kept = {
+        "device": os.stat(brick).st_dev,
+        "bytes": reserved_bytes(os.statvfs(brick), reserve),
+    }
+    write_file(RESERVE, json.dumps(kept), 0o644)
 
 
 def count_homes(brick: str) -> dict[str, int]:

@@ -34,10 +34,7 @@ test('each task of a built-in role that installs packages refuses removals', () 
       .match(installs)
       ?.some((task) => !task.includes('fail_on_autoremove')),
   )
-  assert.deepEqual(
-    careless.filter((file) => file !== 'tasks/shared/main.yml'),
-    [],
-  )
+  assert.deepEqual(careless, [])
 })
 
 test.run()
