@@ -3,22 +3,28 @@
   file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
   loop: [/var/lib/cluster-os-users, /etc/ssh/cluster-os-keys, /etc/ssh/cluster-os-own-keys, /var/lib/cluster-os-logins]
 
-- name: Let a login wait for its shared home
-  when: users_settings.has_shared_homes
-  block:
-    - name: Look for sshd
-      stat: {path: /etc/pam.d/sshd, get_checksum: false}
-      register: users_sshd
+- name: Read the cores and the memory
+  shell: | # noqa risky-shell-pipe
+    lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l
+    awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo
+  register: users_probe
+  check_mode: false
+  changed_when: false
+  when: share_has_budget and not users_by_hand
 
-    - name: Install the program that waits
-      copy: {src: await-home, dest: /usr/local/sbin/cluster-os-await-home, mode: '0755'}
-      when: users_sshd.stat.exists
+- name: Look for sshd
+  stat: {path: /etc/pam.d/sshd, get_checksum: false}
+  register: users_sshd
 
-    - name: Let sshd run it
-      lineinfile:
-        path: /etc/pam.d/sshd
-        line: session optional pam_exec.so quiet stdout /usr/local/sbin/cluster-os-await-home
-      when: users_sshd.stat.exists
+- name: Install the programs that run before a login
+  copy: {src: "{{ item }}", dest: "/usr/local/sbin/cluster-os-{{ item }}", mode: '0755'}
+  loop: "{{ users_login_programs }}"
+
+- name: Let sshd run them
+  lineinfile:
+    path: /etc/pam.d/sshd
+    line: session optional pam_exec.so quiet stdout /usr/local/sbin/cluster-os-{{ item }}
+  loop: "{{ users_login_programs }}"
 
 - name: Give the controller the settings
   copy: {content: "{{ users_settings | to_json }}\n", dest: /var/lib/cluster-os-logins/settings.json, mode: '0644'}

@@ -4,6 +4,7 @@
   become: true
   gather_facts: false
   vars_files:
+    - ../lib/node-share.yml
     - vars.yml
   tasks:
     - name: Read the settings

@@ -1,5 +1,7 @@
 # The settings are declared in meta/argument_specs.yml. cluster_os_users comes from the agent.
 users_by_hand: "{{ cluster_os_node_id is undefined }}"
+share_cpus: "{{ users_probe.stdout_lines[0] }}"
+share_memory_mb: "{{ users_probe.stdout_lines[1] }}"
 users_settings:
   version: 1
   is_by_hand: "{{ users_by_hand }}"
@@ -8,6 +10,10 @@ users_settings:
   ssh_between_nodes: "{{ not users_by_hand and role_settings.users_ssh_between_nodes }}"
   login_memory: "{{ role_settings.users_login_memory | default('50%' if role_settings.user_limits else 'unlimited') }}"
   login_processes: "{{ role_settings.users_login_processes | default(4096 if role_settings.user_limits else 'unlimited') }}"
+  all_logins_mb: "{{ share_logins_mb | int if share_has_budget and not users_by_hand else none }}"
+users_login_programs: >-
+  {{ (['await-home'] if users_settings.has_shared_homes else []) + ([] if users_by_hand else ['prefer-oom'])
+     if users_sshd.stat.exists else [] }}
 # For remote.py.
 users_request:
   modules:

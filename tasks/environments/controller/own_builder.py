@@ -149,6 +149,8 @@ class OwnBuild:
             f"User={self._user.pw_uid}",
             f"BindPaths={root}:{ROOT}",
             f"EnvironmentFile={job}/variables",
+            # As for jobs and logins: under memory pressure it ends before any service.
+            "OOMScoreAdjust=500",
             *self._limits.properties(),
         ]
         file = f"{job}/job.json"

@@ -9,12 +9,23 @@ argument_specs:
         context:
           read_by: [users, slurm, environments]
           default_text: '`true`; `false` in a cluster from an earlier release or from `cluster init --services none`'
+      memory_budget:
+        description: Divides each node's memory between the system, jobs, pods and logins, so that the parts add up.
+        type: bool
+        default: false
+        context:
+          read_by: [users, slurm, kubernetes]
+          default_text: '`true`; `false` in a cluster from 1.0 or earlier, or from `cluster init --services none`'
+      memory_for_logins:
+        description: With `memory_budget`, the part of all logins together on a node that also runs jobs or pods.
+        type: float
+        context: {unit: MiB, min: 256, read_by: [users, slurm, kubernetes], default_text: 'by the node''s size'}
       kubernetes_share:
         description: >-
           The cores and memory for Kubernetes on a node that also runs SLURM; at least one core and 1.5 GiB.
         type: float
         default: 25
-        context: {unit: percent, min: 1, max: 90, read_by: [slurm, kubernetes]}
+        context: {unit: percent, min: 1, max: 90, read_by: [users, slurm, kubernetes]}
       lan_address:
         description: >-
           A free address of the nodes' network, outside the DHCP range, which the role `apps` keeps on a live node.

@@ -76,6 +76,30 @@ def write_slices(wanted: dict[Path, str | None]) -> None:
         run("systemctl", "daemon-reload")
 
 
+def all_logins_mb(settings: Settings) -> int | None:
+    """user.slice also holds local accounts, so a PC with a desktop has no such limit."""
+    return None if (UNITS / "display-manager.service").exists() else settings.get("all_logins_mb")
+
+
+def set_common_limit(path: Path, text: str, size: str) -> None:
+    """The file is for the next boot. Setting the values too saves a reload of systemd."""
+    values = f"MemoryMax={size}", f"MemorySwapMax={size}"
+    run("systemctl", "set-property", "--runtime", "user.slice", *values)
+    if text:
+        put(path, text)
+    else:
+        path.unlink()
+
+
+def common_limit(settings: Settings) -> Changes:
+    path, mb = UNITS / "user.slice.d/40-cluster-os.conf", all_logins_mb(settings)
+    size = f"{mb}M" if mb else "infinity"
+    text = f"{HEADER}.\n[Slice]\nMemoryMax={size}\nMemorySwapMax={size}\n" if mb else ""
+    is_current = has_text(path, text) if text else not path.exists()
+    if not is_current:
+        yield Change("set the memory of all logins", partial(set_common_limit, path, text, size))
+
+
 def limits(users: list[User], settings: Settings) -> Changes:
     """logind puts all logins of a user into one slice. Jobs and pods are outside it."""
     memory, processes = settings["login_memory"], settings["login_processes"]
@@ -86,6 +110,8 @@ def limits(users: list[User], settings: Settings) -> Changes:
         # The kernel's refusals name no limit.
         notice = f"memory {memory}, processes and threads {processes}"
         text = f"Limits of a user outside jobs on this node: {notice}.\n"
+        if mb := all_logins_mb(settings):
+            text += f"All logins together have {mb} MiB here. Run larger work as a job.\n"
         yield from file("write the notice of the limits", MOTD, text)
     elif MOTD.exists():
         yield Change("remove the notice of the limits", MOTD.unlink)

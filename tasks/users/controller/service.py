@@ -8,6 +8,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+import access
 import host_trust
 import machine
 import sync
@@ -221,6 +222,7 @@ class Logins(Controller):
         is_stuck = self.failure and time.monotonic() - self.good_at > WARN_AFTER_S
         warnings = [{"what": what, "fix": "see: cluster-os doctor"}] if is_stuck else []
         return {
+            "memory_mb": {"logins": access.all_logins_mb(read_json(SETTINGS) or {})},
             "credentials": self.digest(),
             "links": links_report(self.accounts, self.store.records),
             "resets": resets_report(self.accounts, self.store.records),

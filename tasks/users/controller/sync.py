@@ -89,6 +89,7 @@ def passwords(found: Survey, settings: Settings) -> Changes:
 def logins(found: Survey, settings: Settings) -> Changes:
     yield from access.ssh(found.wanted, settings)
     yield from access.limits(found.wanted, settings)
+    yield from access.common_limit(settings)
 
 
 # Each stage sees the results of those before it.

@@ -8,20 +8,20 @@ import { RELEASED } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import type { WaitFlags } from './services.ts'
 
-type Setting = keyof typeof RELEASED.newDefaults.vars
-
 export interface Offers {
   /** Built-in roles that the cluster could have, and has never switched on or off. */
   readonly availableRoles: readonly string[]
-  readonly availableSettings: readonly Setting[]
+  readonly availableSettings: readonly string[]
 }
 
 const NOTHING: Offers = { availableRoles: [], availableSettings: [] }
 
-const PURPOSES: Readonly<Record<Setting, string>> = {
-  user_ports: "to close users' ports to the LAN",
-  user_limits: "to limit each user's queued jobs, logins and builds",
-}
+const PURPOSES: Readonly<Record<string, string>> = RELEASED.purposes
+const DEFAULTS = new Map(RELEASED.newDefaults.flatMap(({ vars }) => Object.entries<unknown>(vars)))
+
+/** A setting that is named after the role of jobs is useless without it. */
+const isUseful = (name: string, on: readonly string[]): boolean =>
+  on.includes(name.startsWith(RELEASED.jobsRole) ? RELEASED.jobsRole : RELEASED.accountsRole)
 
 export async function askOffers(
   { services = [] }: Status,
@@ -42,15 +42,17 @@ export function offersOf(
   const absent = Object.entries(RELEASED.addedLater)
     .filter(([name, base]) => on.includes(base) && !on.includes(name))
     .map(([name]) => name)
-  const lacksDefaults =
-    on.includes(RELEASED.accountsRole) && !view.services?.includes(RELEASED.newDefaults.marker)
-  if (absent.length === 0 && !lacksDefaults) return NOTHING
+  const settings = RELEASED.newDefaults
+    .filter(({ marker }) => !view.services?.includes(marker))
+    .flatMap(({ vars }) => Object.keys(vars))
+    .filter((name) => isUseful(name, on))
+  if (absent.length === 0 && settings.length === 0) return NOTHING
   try {
     const { roles, vars } = parseDesired(view.documents.at(-1)?.text ?? '', 'the configuration')
-    const settings = lacksDefaults ? (Object.keys(PURPOSES) as Setting[]) : []
+    const named = [vars, ...[...roles.values()].map((role) => role.vars)].flatMap(Object.keys)
     return {
       availableRoles: absent.filter((name) => !roles.has(name)),
-      availableSettings: settings.filter((name) => !(name in vars)),
+      availableSettings: settings.filter((name) => !named.includes(name)),
     }
   } catch {
     // The cluster's version may know keys that this command does not.
@@ -58,8 +60,8 @@ export function offersOf(
   }
 }
 
-const howToSet = (name: Setting): string =>
-  `${PURPOSES[name]}: cluster-os config set vars.${name} ${RELEASED.newDefaults.vars[name]}`
+const howToSet = (name: string): string =>
+  `${PURPOSES[name]}: cluster-os config set vars.${name} ${String(DEFAULTS.get(name))}`
 
 export function suggestions({ availableRoles: roles, availableSettings }: Offers): string[] {
   const names = roles.join(', ').replace(/, (?=[^,]*$)/, ' and ')

@@ -1,6 +1,7 @@
 // cluster-os status: the cluster on one screen. Health in a line, the problems, the nodes and the
 // services.
 
+import { MEMORY_PARTS } from '../../cluster/agent/control/memory-parts.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { currentContact } from '../../cluster/client/contact.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
@@ -122,6 +123,7 @@ function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContex
     table(troubles),
     nodesText(nodes, isVerbose),
     table([...services.flatMap(serviceRows), ...copyRows(screen), ...sleepRows(screen)]),
+    table(isVerbose ? memoryRows(screen) : []),
     table(isVerbose ? detailRows(screen) : []),
     table(next.map((text) => ['next', text])),
   ]
@@ -180,6 +182,12 @@ function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
   const head = ['NODE', 'STATE', 'ADDRESS', 'CPUS', 'MEMORY', 'GPUS', 'NOTES']
   const rest = `${nodes.length - shown.length} nodes have nothing to report; -v lists them`
   return [...(rows.length > 0 ? [table([head, ...rows])] : []), ...(isAll ? [] : [rest])].join('\n')
+}
+
+function memoryRows({ memoryMb = [] }: Status): string[][] {
+  const parts = ['system', ...MEMORY_PARTS] as const
+  const rows = memoryMb.map((each) => [each.node, ...parts.map((part) => `${each[part] ?? '-'}`)])
+  return rows.length === 0 ? [] : [['MiB FOR', ...parts.map((part) => part.toUpperCase())], ...rows]
 }
 
 /** Of the member that was asked. */

@@ -158,11 +158,13 @@ function freshStore(folder: string): Store {
   return store
 }
 
+const DEFAULTS_MARKERS: string[] = RELEASED.newDefaults.map(({ marker }) => marker)
+
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
   const { name, folder, rootFile, ipv4, lastsS, store } = requestOf(flags, context)
   const services = [...servicesOf(flags), ...distributionOf(flags)]
   // Without services, seeds keep the form that the first release reads.
-  if (services.length > 0) services.push(RELEASED.newDefaults.marker)
+  if (services.length > 0) services.push(...DEFAULTS_MARKERS)
   const password = await newPasswordOf(
     `keys of ${name}`,
     flags.passwordFile,
@@ -254,7 +256,7 @@ function toldOf(
     ...(networksInUse().has(ipv4) ? [OVERLAP] : []),
     `operator key: ${folder.operatorKeyFile}, valid until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
-    `services: ${services.filter((each) => each !== RELEASED.newDefaults.marker).join(', ') || 'none'}`,
+    `services: ${services.filter((each) => !DEFAULTS_MARKERS.includes(each)).join(', ') || 'none'}`,
     'Back up the root key outside the cluster: without it you cannot add or revoke',
     'operators.',
   ]

@@ -92,7 +92,7 @@ export function parseDesired(text: string, file: string): Desired {
  */
 export function withServices(written: Desired, services: readonly string[]): Desired {
   let desired = written
-  for (const { marker, vars } of [RELEASED.distribution, RELEASED.newDefaults]) {
+  for (const { marker, vars } of [RELEASED.distribution, ...RELEASED.newDefaults]) {
     if (services.includes(marker)) desired = { ...desired, vars: { ...vars, ...desired.vars } }
   }
   const room = Math.max(OLD_MAX_ROLES - countRolesOn(desired), 0)

@@ -31,8 +31,18 @@ export const RELEASED = {
     vars: { kubernetes_distribution: 'upstream' },
     tested: 'Setup proposes Debian 13 and upstream Kubernetes: only this combination has been run.',
   },
-  /** `cluster init` stores this marker too. `status` offers the values to clusters without it. */
-  newDefaults: { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
+  /** `cluster init` stores these markers too. `status` offers the values to clusters without one. */
+  newDefaults: [
+    { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
+    { marker: 'defaults-3', vars: { memory_budget: true, slurm_private_tmp: true } },
+  ],
+  /** How `status` offers each of them. */
+  purposes: {
+    user_ports: "to close users' ports to the LAN",
+    user_limits: "to limit each user's queued jobs, logins and builds",
+    memory_budget: 'to keep memory for services and logins, which leaves jobs less',
+    slurm_private_tmp: 'to give each job its own /tmp, while no job runs',
+  },
   helpGroups: {
     'Network boot': ['netboot'],
     'Backups and alerts': ['backup', 'monitoring'],

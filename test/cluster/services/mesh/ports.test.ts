@@ -61,13 +61,34 @@ const suggested = (text: string, services: string[]) =>
   suggestions(offersOf(['users'], { documents: [{ text }], services })).join('\n')
 
 test('a new cluster has the new defaults, and an older one is offered them until it decides', () => {
-  const [older, newer, decided] = [['users'], ['users', 'defaults-2'], 'vars: {user_ports: lan}']
-  assert.deepEqual(varsOf('', newer), { user_ports: 'members', user_limits: true })
+  const [older, newer, decided] = [
+    ['users'],
+    ['users', 'defaults-2', 'defaults-3'],
+    'vars: {user_ports: lan}',
+  ]
+  assert.deepEqual(varsOf('', newer), {
+    user_ports: 'members',
+    user_limits: true,
+    memory_budget: true,
+    slurm_private_tmp: true,
+  })
   assert.equal(varsOf(decided, newer)['user_ports'], 'lan')
   assert.deepEqual(varsOf('', older), {})
   assert.equal(suggested('', newer), '')
-  assert.match(suggested('', older), /set vars.user_ports members\n.*set vars.user_limits true$/)
+  assert.match(
+    suggested('', older),
+    /set vars.user_ports members\n.*set vars.user_limits true\n.*memory_budget true$/,
+  )
   assert.doesNotMatch(suggested(decided, older), /user_ports/)
+})
+
+test('a cluster from 1.0 keeps its sizes and its common /tmp, and is offered the new ones', () => {
+  const services = ['users', 'slurm', 'accounting', 'tools', 'defaults-2']
+  const offered = (text: string) =>
+    offersOf(services, { documents: [{ text }], services }).availableSettings
+  assert.deepEqual(varsOf('', services), { user_ports: 'members', user_limits: true })
+  assert.deepEqual(offered(''), ['memory_budget', 'slurm_private_tmp'])
+  assert.deepEqual(offered('roles: {slurm: {vars: {slurm_private_tmp: false}}}'), ['memory_budget'])
 })
 
 test.run()

@@ -15,6 +15,7 @@ import type { Preview } from '../../rollout/preview.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
 import { parseWake, type Sleep } from '../../sleep/sleep.ts'
 import type { Diagnosis } from './doctor.ts'
+import type { MemoryParts } from './memory-parts.ts'
 import type { LastGood, Risk } from './protection.ts'
 
 export interface Status {
@@ -37,6 +38,8 @@ export interface Status {
   /** Cluster-wide. Agents of earlier releases omit this and `lastGood`. */
   readonly risks?: readonly Risk[]
   readonly lastGood?: readonly LastGood[]
+  /** Of the members on which a role limits memory. */
+  readonly memoryMb?: readonly MemoryParts[]
   /** How long the nodes have slept in all. */
   readonly sleptS?: number
 }

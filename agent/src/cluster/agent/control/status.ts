@@ -22,6 +22,7 @@ import type { Counters } from '../../reconciler/counters.ts'
 import type { ServiceStatus } from '../../rollout/summary.ts'
 import { sleptSeconds } from '../../sleep/sleepers.ts'
 import { certificateSymptoms, type Diagnosis, diagnose } from './doctor.ts'
+import { memoryPartsOf } from './memory-parts.ts'
 import { metricsText } from './metrics.ts'
 import { peerClockTimes } from './peer-clocks.ts'
 import { keyRisks, lastGoodOf, lowSpace, memberRisks, type Risk } from './protection.ts'
@@ -111,6 +112,7 @@ export class Overview {
       warnings: this.#warnings(),
       risks: [...tooFewRisks(this.roles(), members), ...this.#risks(members)],
       lastGood: lastGoodOf(members),
+      memoryMb: memoryPartsOf(members),
       ...(sleptS > 0 && { sleptS }),
     }
   }
