@@ -33,9 +33,15 @@
 - name: Create the file for the accounting settings
   copy: {dest: /etc/slurm/accounting.conf, content: "# Accounting is off.\n", force: false, mode: '0644'}
 
+- name: Read the CPUs as SLURM counts them
+  shell: slurmd -C 2>/dev/null | grep ^NodeName= || true # noqa risky-shell-pipe
+  register: slurm_hardware
+  check_mode: false
+  changed_when: false
+
 - name: Write this node's settings
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0644'}
-  loop: [node.conf, node-cgroup.conf, node-gres.conf, node.env]
+  loop: [node.conf, node-cgroup.conf, node-gres.conf, node-job_container.conf, node.env]
   notify: Restart slurmd
 
 - name: Write the settings that the controller serves
@@ -43,13 +49,24 @@
     dest: /etc/slurm/{{ item }}.conf
     content: "# Written by the role slurm of Cluster-OS. Each node has its own.\nInclude /etc/slurm/node-{{ item }}.conf\n"
     mode: '0644'
-  loop: [cgroup, gres]
+  loop: [cgroup, gres, job_container]
 
 - name: Create the folder for the jobs' temporary files
   file: {path: "{{ slurm_tmp }}", state: directory, owner: root, group: root, mode: '1733'}
 
-- name: Empty that folder at boot
-  copy: {dest: /etc/tmpfiles.d/cluster-os-slurm.conf, content: "D! {{ slurm_tmp }} 1733 root root -\n", mode: '0644'}
+- name: Create the folder for the jobs' private folders
+  file: {path: "{{ slurm_tmp }}/private", state: directory, owner: root, group: root, mode: '0755', follow: false}
+  when: role_settings.slurm_private_tmp
+
+- name: Empty those folders at boot
+  copy:
+    dest: /etc/tmpfiles.d/cluster-os-slurm.conf
+    content: "D! {{ slurm_tmp }} 1733 root root -\nD! {{ slurm_tmp }}/private 0755 root root -\n"
+    mode: '0644'
+
+- name: Install the scripts for the jobs' private folders
+  copy: {src: "{{ item }}", dest: "/etc/slurm/{{ item }}", mode: '0755'}
+  loop: "{{ ['keep-work-folder'] + (['advance-namespace-ids'] if slurm_host.container else []) }}"
 
 - name: Write the scripts that run before and after a job
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0755'}

@@ -8,6 +8,12 @@
 - name: Restart chrony
   command: systemctl try-restart chrony.service # noqa command-instead-of-module
 
+- name: Reload logind
+  shell: systemctl kill --signal HUP --kill-who main systemd-logind.service 2>/dev/null || true # noqa command-instead-of-module
+
+- name: Apply the rules for devices
+  shell: udevadm control --reload && udevadm trigger --subsystem-match=kfd --subsystem-match=drm || true
+
 - name: Reconfigure SLURM
   command: /usr/local/sbin/cluster-os-slurm reconfigure
   when: slurm_is_controller

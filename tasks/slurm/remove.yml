@@ -20,8 +20,13 @@
       when: item in slurm_units.stdout
 
     - import_tasks: ssh-access.yml
-      vars: {slurm_is_compute_node: false}
+      vars: {slurm_adopts_logins: false}
 
-    - name: Remove the key, and the settings of chrony and Dask
+    - name: Remove the key, and the settings of other programs
       file: {path: "{{ item }}", state: absent}
-      loop: [/etc/munge/munge.key, /etc/chrony/conf.d/cluster-os.conf, /etc/dask/cluster-os.yaml]
+      loop:
+        - /etc/munge/munge.key
+        - /etc/chrony/conf.d/cluster-os.conf
+        - /etc/dask/cluster-os.yaml
+        - /etc/systemd/logind.conf.d/cluster-os-slurm.conf
+        - /etc/udev/rules.d/70-cluster-os-slurm.rules

@@ -13,8 +13,11 @@ slurm_packages: >-
   {{ ['munge', 'slurmctld', 'slurmd', 'slurm-client', 'openmpi-bin', 'python3-mpi4py']
      + (['chrony'] if role_settings.slurm_chrony else [])
      + (['ethtool'] if slurm_sleeps and not slurm_host.container else [])
-     + (['libpam-slurm-adopt'] if slurm_is_compute_node else []) }}
+     + (['libpam-slurm-adopt'] if slurm_adopts_logins else []) }}
 slurm_is_compute_node: "{{ role_settings.slurm_compute_group == 'all' or role_settings.slurm_compute_group | default('', true) in group_names }}"
+# Each job then has the step `extern`, which holds its private folders and the logins that it opens.
+slurm_contains_jobs: "{{ role_settings.slurm_private_tmp or role_settings.memory_budget }}"
+slurm_adopts_logins: "{{ slurm_is_compute_node or (slurm_is_cluster and slurm_contains_jobs) }}"
 slurm_tmp: "{{ role_settings.slurm_tmp_disk }}/job-tmp"
 # SLURM takes no job from anybody once it has MaxJobCount.
 slurm_max_user_jobs: >-
@@ -38,7 +41,16 @@ slurm_release: "{{ slurm_releases | selectattr('since', 'version', slurm_version
 slurm_host: "{{ slurm_probe.stdout | from_json }}"
 share_cpus: "{{ slurm_host.cores | default(1) }}"
 share_memory_mb: "{{ slurm_host.memory_mb }}"
-slurm_memory_mb: "{{ slurm_host.memory_mb | int - share_kubernetes_mb | int - role_settings.slurm_reserved_mb | default([slurm_host.memory_mb | int // 20, 256] | max) | int }}"
+slurm_memory_mb: >-
+  {{ slurm_host.memory_mb | int - share_kubernetes_mb | int - role_settings.slurm_reserved_mb | int
+     if role_settings.slurm_reserved_mb is defined else share_jobs_mb }}
+# slurmd leaves out efficiency cores, which then count towards Kubernetes' share. A check has no slurmd yet.
+slurm_counted: >-
+  {{ slurm_hardware.stdout | default('')
+     | regex_findall(' CPUs=([0-9]+) .* ThreadsPerCore=([1-9][0-9]*) ') | first | default([]) }}
+slurm_cpus: "{{ slurm_counted[0] if slurm_counted else slurm_host.cpus }}"
+slurm_cores: "{{ slurm_counted[0] | int // slurm_counted[1] | int if slurm_counted else share_cpus }}"
+slurm_kept_cores: "{{ share_kubernetes_cpus | int - [share_cpus | int - slurm_cores | int, 0] | max }}"
 slurm_groups: "{{ cluster_os_group_names | reject('equalto', 'all') | list if slurm_is_cluster else slurm_partitions | default([]) }}"
 # Reading `groups` would run the play again whenever a node comes or goes.
 slurm_known_groups: "{{ ['all'] if role_settings.slurm_compute_group | default('all', true) in slurm_groups + ['all'] else groups | list }}"
@@ -61,7 +73,7 @@ slurm_weight: >-
      + (slurm_powers | select('le', slurm_host.cpus | int) | list | length) }}
 slurm_node_conf: >-
   RealMemory={{ slurm_memory_mb }}{{ ' Gres=' ~ slurm_gres if slurm_host.gpus else ''
-  }}{{ ' CoreSpecCount=' ~ share_kubernetes_cpus if share_kubernetes_cpus | int > 0 else ''
+  }}{{ ' CoreSpecCount=' ~ slurm_kept_cores if slurm_kept_cores | int > 0 else ''
   }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }} Weight={{ slurm_weight }}
 
 # `\Z`, because `$` also matches before a last newline.
@@ -78,6 +90,7 @@ slurm_checks:
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
 slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, role_settings.slurm_settings) }}"
+slurm_tmp_fs: "{{ role_settings.slurm_settings.TmpFS | default(slurm_tmp) }}"
 # A node decides itself when it sleeps, as SLURM sees no logins and no pods. Any SuspendTime switches
 # power saving on; this one is ten years.
 slurm_power_saving:
@@ -111,7 +124,8 @@ slurm_defaults:
   TaskProlog: /etc/slurm/task-prolog
   Prolog: /etc/slurm/check-mounts
   Epilog: /etc/slurm/remove-job-tmp
-  PrologFlags: "{{ 'Contain' if role_settings.slurm_compute_group else none }}"
+  PrologFlags: "{{ 'Contain' if role_settings.slurm_compute_group or slurm_contains_jobs else none }}"
+  JobContainerType: "{{ 'job_container/tmpfs' if role_settings.slurm_private_tmp else none }}"
   JobSubmitPlugins: lua
   # For requeued jobs. task-prolog empties the file at a job's first start.
   JobFileAppend: 1

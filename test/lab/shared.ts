@@ -50,7 +50,7 @@ export async function followOutput(
   midway?: () => Promise<unknown>,
 ): Promise<void> {
   const output = `${folder}/output`
-  const local = await writer.read('mktemp -u')
+  const local = await writer.read('mktemp -u -p /run')
   const until = (script: string) => untilThere(reader, script)
   const wait = `until test -e ${local}.$line; do sleep 0.2; done`
   await start(`for line in 1 2 3 4; do echo $line; ${wait}; done`, output)

@@ -10,6 +10,8 @@ from cluster_os.view import View
 
 # Every node has it, as slurmctld's unit reads it when the node becomes the leader.
 ABSENT = Path("/etc/slurm/absent-nodes")
+# Exists while this node waits to be idle, to register with its new size.
+RESIZING = Path("/run/cluster-os-slurm.resizing")
 # `controller-sync` also trims the job history.
 REPEAT_S = 900
 
@@ -53,7 +55,7 @@ class Registration:
             succeeds(slurm.SCRIPT, "node-sync")
 
     def finish(self) -> None:
-        """Call it once slurmctld has listed the node. It fails while jobs hold the old hardware."""
-        if self.finished != self.begun:
+        """Call it once slurmctld has listed the node."""
+        if self.finished != self.begun or RESIZING.exists():
             run_verb("node-sync")
             self.finished = self.begun

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import slurm
 from cluster_os.system import Failure, log, read_text, run, write_file
-from slurm import NodeState
+from slurm import SPOOL, NodeState
 
 # The reasons that SLURM 24.11 gives by itself. Any other is an operator's.
 BY_SLURM = re.compile(
@@ -23,7 +23,6 @@ DELAYS_S = (20, 60, 300, 900)
 WINDOW_S = 6 * 3600
 # An operator's reason. SLURM overwrites it with its own, and loses it when the node registers again.
 DRAINED = Path("/var/lib/slurm/drained-v1")
-SPOOL = Path("/var/lib/slurm/slurmd")
 MIN_SPOOL_BYTES = 16 * 2**20
 SIGKILL_BIT = 1 << 8
 

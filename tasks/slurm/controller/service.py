@@ -9,13 +9,16 @@ from pathlib import Path
 
 import cpus
 import ends
+import fill_guard
+import job_processes
+import leftovers
 import slurm
 import watch
 from cluster_os.controller import Controller
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
-from members import AbsentNodes, Registration
+from members import RESIZING, AbsentNodes, Registration
 from recovery import BY_SLURM, Recovery, resume_command
 from rooms import Rooms
 from saver import Saver
@@ -49,6 +52,23 @@ def controllers_of(view: View) -> list[str]:
     return [str(each) for each in ids if each]
 
 
+def mounts() -> list[str]:
+    """Those that jobs need."""
+    return list(filter(None, (read_text(each).split("\n")[0] for each in ETC.glob("mounts.d/*"))))
+
+
+def guarded_folders() -> dict[Path, str]:
+    """With what messages call them."""
+    found = re.search(
+        r"(?m)^NODE_TMP='?(/.*?)'?\nNODE_GUARDS_DISKS=1$", read_text(ETC / "node.env")
+    )
+    if not found:
+        return {}
+    table = read_text(Path("/proc/mounts"))
+    mounted = {Path(each): each for each in mounts() if f" {each} " in table}
+    return mounted | {Path(found[1]): "the node's scratch space"}
+
+
 class Slurm(Controller):
     interval_s = POLL_S
     max_retry_s = 5
@@ -56,7 +76,8 @@ class Slurm(Controller):
     def __init__(self) -> None:
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
-        self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
+        self.rooms, self.absent, self.registration = (Rooms(), AbsentNodes(), Registration())
+        self.guard, self.memory_mb = fill_guard.FillGuard(), 0
         self.listers: dict[str, Lister] = {}
         # What the last good check of this node rested on, and how long it holds.
         self.checked: tuple[object, float] = (None, 0)
@@ -75,6 +96,11 @@ class Slurm(Controller):
         with suppress(OSError):
             self.rooms.keep_awake(view)
             cpus.write(ETC, view)
+        self.guard.follow(guarded_folders())
+        with suppress(OSError):
+            leftovers.sweep()
+            if slurm.has_jobs():
+                job_processes.raise_oom_scores()
         if ASLEEP.exists():
             self.checked, self.warning = (None, 0), None
             return
@@ -91,10 +117,12 @@ class Slurm(Controller):
         ends.prune()
         ends.repeat(view.me.name)
         node = slurm.read_nodes(view.me.name)[0]
+        self.memory_mb = node.memory_mb
         self.registration.finish()
         self.evaluate(node, problem)
         # The leader has no mark for a drain that begins and ends between two of its polls.
-        holds_s = UNCHANGED_MAX_S if node.takes_jobs and not sleeps else RECHECK_S
+        is_steady = node.takes_jobs and not sleeps and not RESIZING.exists()
+        holds_s = UNCHANGED_MAX_S if is_steady else RECHECK_S
         self.checked = stamp, time.monotonic() + holds_s
 
     def poll(self, view: View) -> None:
@@ -131,11 +159,11 @@ class Slurm(Controller):
         features = {each: read_text(each) for each in ETC.glob("features.d/*")}
         started = [invocation(f"{unit}.service") for unit in UNITS] + controllers_of(view)
         role = view.revision, view.paused
-        return role, marks, started, features, self.silent_mounts(), SLEPT.exists()
+        can_resize = RESIZING.exists() and not slurm.has_jobs()
+        return (role, marks, started, features, self.silent_mounts(), SLEPT.exists(), can_resize)
 
     def silent_mounts(self) -> list[str]:
-        mounts = filter(None, (read_text(each).split("\n")[0] for each in ETC.glob("mounts.d/*")))
-        self.listers = {each: self.listers.get(each) or Lister(Path(each)) for each in mounts}
+        self.listers = {each: self.listers.get(each) or Lister(Path(each)) for each in mounts()}
         table = read_text(Path("/proc/mounts"))
         return [
             path
@@ -199,4 +227,14 @@ class Slurm(Controller):
         warnings = [*filter(None, [self.warning]), *self.queue_warnings]
         # Each node checks itself again when slurmctld has started anywhere.
         started = invocation("slurmctld.service")[:8]
-        return {"out": self.marks, "started": started, "protection": {"warnings": warnings}}
+        notes = [
+            "it takes its new size once it has no job and no lesson" * RESIZING.exists(),
+            fill_guard.last_stop(),
+        ]
+        return {
+            "out": self.marks,
+            "started": started,
+            "memory_mb": {"jobs": self.memory_mb},
+            "status": "; ".join(filter(None, notes)),
+            "protection": {"warnings": warnings},
+        }

@@ -10,6 +10,7 @@ from cluster_os.system import invocation, run
 # The role's own copies: during an upgrade the installed ones are older than this program.
 SCRIPT = Path(__file__).resolve().parent.parent / "cluster-os-slurm"
 SLEEP_SCRIPT = SCRIPT.with_name("cluster-os-slurm-sleep")
+SPOOL = Path("/var/lib/slurm/slurmd")
 TIMEOUT_S = 15
 # A node in one of these states has a reason, and stays out until it is resumed.
 TAKEN_OUT = {"DRAIN", "DOWN", "FAIL"}
@@ -29,6 +30,7 @@ class NodeState:
     # Such as IDLE and DRAIN.
     flags: frozenset[str]
     reason: str
+    memory_mb: int = 0
 
     @property
     def is_taken_out(self) -> bool:
@@ -50,7 +52,9 @@ def parse_nodes(text: str) -> list[NodeState]:
             found = re.search(r" Reason=(.*?)(?: \[[^\]@]*@[^\]]*\]|\s*$)", line)
             # SLURM adds this to the reason of a drained node that stays silent.
             reason = found[1].removesuffix(" : Not responding") if found else ""
-            nodes.append(NodeState(head[1], frozenset(head[2].split("+")), reason))
+            memory = re.search(r" RealMemory=(\d+)", line)
+            flags = frozenset(head[2].split("+"))
+            nodes.append(NodeState(head[1], flags, reason, int(memory[1]) if memory else 0))
     return nodes
 
 
@@ -70,6 +74,11 @@ def read_nodes(*names: str) -> list[NodeState]:
 def update_node(name: str, state: str, reason: str = "") -> None:
     because = [f"Reason={reason}"] if reason else []
     ask("scontrol", "update", f"NodeName={name}", f"State={state}", *because)
+
+
+def has_jobs() -> bool:
+    """On this node. Each step has a socket NODE_JOB.STEP."""
+    return any(SPOOL.glob("*_[0-9]*.[0-9]*"))
 
 
 def is_leader() -> bool:

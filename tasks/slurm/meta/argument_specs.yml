@@ -20,9 +20,9 @@ argument_specs:
           pattern: '[0-9]+[kK]?|unlimited|UNLIMITED|infinite|INFINITE'
           takes: 'a whole number of MiB, or a size such as 2G'
       slurm_reserved_mb:
-        description: The memory of each node that jobs do not get.
+        description: The memory of each node that neither jobs nor pods get.
         type: float
-        context: {unit: MiB, default_text: '5 %, at least 256'}
+        context: {unit: MiB, default_text: 'the parts of the system and of logins; without `memory_budget` 5 %, at least 256'}
       slurm_max_nodes:
         description: The most nodes that can register.
         type: raw
@@ -48,6 +48,17 @@ argument_specs:
         context:
           pattern: '(?!/shared\b)(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+'
           takes: 'an absolute path outside /shared, without spaces or a last slash'
+      slurm_private_tmp:
+        description: >-
+          Each job has its own `/tmp`, `/var/tmp` and `/dev/shm`, which end with it. Change it while no job runs.
+        type: bool
+        default: false
+        context:
+          default_text: '`true`; `false` in a cluster from 1.0 or earlier, or from `cluster init --services none`'
+      slurm_stop_filling_jobs:
+        description: Stops a job that is about to fill `/shared` or its node's scratch space.
+        type: bool
+        default: true
       slurm_compute_group:
         description: On nodes of this group, SSH admits only users who have a job there.
         type: str

@@ -1,6 +1,7 @@
 // The settings of tasks/slurm for the release that no lab runs, and the refusal of values that must
 // not become configuration. The role's own variables and templates, rendered by the engine.
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { runLocal } from '../../engine/playbook/local.ts'
@@ -29,13 +30,14 @@ const TEMPLATES = [
 const CHECK = /^- name: Check the values[^]*?\n\n/m.exec(read('install.yml'))?.[0] ?? ''
 
 /** Checks the host's values and renders the templates, as on a host that answered so. */
-async function render(version: string, host: object = {}, vars: object = {}) {
+async function render(version: string, host: object = {}, vars: object = {}, more: object[] = []) {
   const files = {
     'vars.yml': read('vars.yml'),
     'share.yml': read('../lib/node-share.yml'),
     'meta/argument_specs.yml': read('meta/argument_specs.yml'),
     'lib/meta/argument_specs.yml': read('../lib/meta/argument_specs.yml'),
     'check.yml': CHECK,
+    'task-prolog.j2': read('templates/task-prolog.j2'),
     ...Object.fromEntries(TEMPLATES.map((name) => [name, read(`templates/${name}`)])),
   }
   const own = {
@@ -52,6 +54,7 @@ async function render(version: string, host: object = {}, vars: object = {}) {
     { role_settings: { role: 'slurm', others: ['lib'] } },
     { import_tasks: 'check.yml' },
     ...show,
+    ...more,
   ]
   const { exitCode, stdout } = await runLocal({
     files,
@@ -66,6 +69,15 @@ async function render(version: string, host: object = {}, vars: object = {}) {
     ],
   })
   return { exitCode, text: stdout }
+}
+
+/** Gives a function that runs the task prolog with some variables. */
+async function renderProlog(host: object): Promise<(env: Record<string, string>) => string> {
+  const msg = "prolog={{ lookup('template', 'task-prolog.j2') | b64encode }}"
+  const { text } = await render('24.11.5-4', host, {}, [{ debug: { msg } }])
+  const script = atob(/prolog=([\w+/=]+)/.exec(text)?.[1] ?? '')
+  return (env) =>
+    execFileSync('/bin/sh', ['-c', script], { env: { TMPDIR: '/own', ...env }, encoding: 'utf8' })
 }
 
 test('a machine with cgroups confines its jobs, in every release', async () => {
@@ -88,6 +100,70 @@ test("Kubernetes' share is left out, unless the node is too small for it", async
   assert.match((await render('24.11.5-4', { cores: '8' }, both)).text, /=11200 CoreSpecCount=2/)
   const small = await render('24.11.5-4', { cores: '8', memory_mb: '3000' }, both)
   assert.match(small.text, /RealMemory=2744(?! CoreSpec)/)
+})
+
+const BUDGET = { cluster_os_roles: ['kubernetes', 'slurm'], memory_budget: true }
+
+/** The MiB of the system, jobs, pods and logins. */
+async function partsOf(memoryMb: number, vars: object = {}): Promise<number[]> {
+  const names = ['share_system_mb', 'slurm_memory_mb', 'share_kubernetes_mb', 'share_logins_mb']
+  const msg = `Parts=${names.map((name) => `{{ ${name} }}`).join(',')}`
+  const host = { cores: '4', memory_mb: String(memoryMb) }
+  const { text } = await render('24.11.5-4', host, { ...BUDGET, ...vars }, [{ debug: { msg } }])
+  return (/Parts=([\d,]+)/.exec(text)?.[1] ?? assert.fail(text)).split(',').map(Number)
+}
+
+test("the budget's parts are those of the manual", async () => {
+  const manual = read('../../docs/operate/limits.md')
+  const rows = [...manual.matchAll(/^\| \d+ GiB \| (\d+) \| ([\d |]+) \|$/gm)]
+  assert.equal(rows.length, 4)
+  for (const [, memoryMb, parts = ''] of rows) {
+    assert.deepEqual(await partsOf(Number(memoryMb)), parts.split(' | ').map(Number))
+  }
+})
+
+test('the parts add up on every node, and leave room for a job of the default size', async () => {
+  const settings = [
+    {},
+    { cluster_os_roles: ['slurm'] },
+    { kubernetes_share: 90 },
+    { memory_for_logins: 100_000 },
+  ]
+  for (const memoryMb of [1900, 3500, 7800, 64_000]) {
+    for (const vars of settings) {
+      const parts = await partsOf(memoryMb, vars)
+      const [system = 0, jobs = 0, pods = 0, logins = 0] = parts
+      assert.equal(system + jobs + pods + logins, memoryMb, parts.join())
+      assert.ok(jobs >= 512 && logins > 200 && (pods === 0 || pods >= 1536), parts.join())
+    }
+  }
+})
+
+const counted = (cpus: number) => ({
+  ...BUDGET,
+  slurm_hardware: { stdout: `NodeName=a CPUs=${cpus} Boards=1 ThreadsPerCore=2 RealMemory=1` },
+})
+
+test("efficiency cores, which slurmd leaves out, count towards Kubernetes' share", async () => {
+  const hybrid = await render('24.11.5-4', { cpus: '20', cores: '14' }, counted(12))
+  assert.match(hybrid.text, /NODE_CPUS=12\b/)
+  assert.doesNotMatch(hybrid.text, /CoreSpecCount/)
+  const uniform = await render('24.11.5-4', { cpus: '16', cores: '8' }, counted(16))
+  assert.match(uniform.text, /CoreSpecCount=2\b/)
+})
+
+test("a job on AMD's GPUs gets HIP's numbers for them", async () => {
+  const prolog = await renderProlog({ gpus: ['/dev/dri/renderD128:gfx1100'] })
+  assert.match(prolog({ ROCR_VISIBLE_DEVICES: '1,3' }), /^export HIP_VISIBLE_DEVICES=0,1$/m)
+  assert.doesNotMatch(prolog({}), /HIP/)
+})
+
+test("a job loses the thread count of a notebook's pod, but not its user's own", async () => {
+  const prolog = await renderProlog({})
+  const inPod = (threads: string) =>
+    prolog({ CLUSTER_OS_POD_THREADS: '1', OMP_NUM_THREADS: threads })
+  assert.match(inPod('1'), /^unset OMP_NUM_THREADS$/m)
+  assert.doesNotMatch(inPod('8') + prolog({ OMP_NUM_THREADS: '1' }), /OMP_NUM_THREADS/)
 })
 
 test("a member's features are its labels, and its groups that are partitions", async () => {
