@@ -21,8 +21,8 @@ NAME = "cluster-os-user"
 SERVER = "https://10.43.0.1"
 LIMITS = {
     "type": "Container",
-    "default": {"memory": "512Mi"},
-    "defaultRequest": {"cpu": "20m", "memory": "64Mi"},
+    "default": {"memory": "512Mi", "ephemeral-storage": "10Gi"},
+    "defaultRequest": {"cpu": "20m", "memory": "64Mi", "ephemeral-storage": "1Mi"},
 }
 # A user can delete their own token, so all is applied again after this time.
 REPAIR_S = 3600

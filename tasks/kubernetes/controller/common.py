@@ -28,6 +28,7 @@ class Settings(TypedDict):
     container: bool
     reserved_cpus: int
     reserved_mb: int
+    has_budget: bool
     worker_access: str
     mutating: bool
     artifact_folder: str

@@ -3,7 +3,6 @@
 import hashlib
 import json
 import mmap
-import os
 import platform
 import re
 import secrets
@@ -20,6 +19,7 @@ from .common import API_PORT, STATE, Settings, read_settings, systemctl
 from .distribution import Distribution, put_aside
 from .join import Grant
 from .k3s_release import download, file_names, packed_files
+from .limits import KUBELET, server_mb
 
 PROGRAM = Path("/usr/local/bin/k3s")
 CONFIG = Path("/etc/rancher/k3s/config.yaml")
@@ -27,14 +27,7 @@ DATA = Path("/var/lib/rancher/k3s")
 SERVER = STATE / "server"
 ARCH = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
 RETRY_S = 600
-# k3s runs the control plane outside any pod.
-SERVER_MB = 768
-# What a small node still leaves to pods: the hub and one notebook.
-PODS_MB = 1536
-
-
-def memory_mb() -> int:
-    return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >> 20
+KUBELET_HEAD = {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration"}
 
 
 def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -> dict[str, object]:
@@ -52,8 +45,7 @@ def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -
         # overlayfs does not work on overlayfs.
         config["snapshotter"] = "native"
     if is_server:
-        spare_mb = memory_mb() - settings["reserved_mb"] - PODS_MB
-        kubelet.append(f"kube-reserved=memory={max(0, min(SERVER_MB, spare_mb))}Mi")
+        kubelet.append(f"kube-reserved=memory={server_mb(settings)}Mi")
         config["agent-token-file"] = f"{STATE}/agent-token"
         config["disable"] = ["traefik", "servicelb", "local-storage", "metrics-server"]
         # The role apps is on.
@@ -188,6 +180,8 @@ class K3s(Distribution):
         self, me: Node, is_server: bool, via: Node | None, settings: Settings
     ) -> None:
         write_file(CONFIG, json.dumps(config_of(me, is_server, via, settings), indent=2) + "\n")
+        drop_in = DATA / "agent/etc/kubelet.conf.d/50-cluster-os.conf"
+        write_file(drop_in, json.dumps(KUBELET_HEAD | KUBELET) + "\n")
         write_file(STATE / "node.env", f"MODE={'server' if is_server else 'agent'}\n")
 
     def start(self, me: Node, is_server: bool, restart: bool) -> None:

@@ -29,6 +29,7 @@ from .common import (
     systemctl,
 )
 from .images import Images
+from .limits import pods_mb
 from .member import LEAVING, Member, distribution_of, grant_for
 from .node_names import write_node_names
 from .plan import Plan, current_plan, is_safe, is_usable, stored_plan, with_usable_nodes
@@ -315,6 +316,7 @@ class Service(Controller):
                 "kubeconfig": str(KUBECONFIG),
                 "ctr": self.distribution.ctr,
             },
+            "memory_mb": {"pods": pods_mb(self.settings, member.is_server)},
             # Nodes of earlier releases read these six during an upgrade.
             "able": not left_out,
             "leaving": LEAVING.exists(),

@@ -13,6 +13,7 @@ from . import pki
 from .common import API_PORT, KUBECONFIG, LOCAL_API, PODS, STATE, TOOL, Settings, systemctl
 from .distribution import SNAPSHOTS_KEPT, Distribution, put_aside
 from .join import Grant
+from .limits import KUBELET, server_mb
 
 PROGRAMS = Path("/opt/cluster-os/kubernetes")
 SERVER, ETCD, SNAPSHOTS = STATE / "server", STATE / "etcd", STATE / "snapshots"
@@ -56,6 +57,7 @@ class Upstream(Distribution):
     data = (Path("/var/lib/kube-containerd"),)
     snapshots = SNAPSHOTS
     keys = ("server/ca.crt", "server/ca.key", "server/accounts.key")
+    _has_new_config = False
 
     def install(self, view: View, settings: Settings) -> str:
         prefix = view.environment("kubernetes", "installing Kubernetes")
@@ -98,7 +100,8 @@ class Upstream(Distribution):
     def configure(self, me: Node, is_server: bool, via: Node, settings: Settings) -> None:
         self._ip = me.ipv4
         write_file(STATE / "node.env", f"NAME={me.name}\nIP={me.ipv4}\n")
-        write_file(STATE / "kubelet.json", json.dumps(kubelet_config(me, settings), indent=2))
+        kubelet = json.dumps(kubelet_config(me, is_server, settings), indent=2)
+        self._has_new_config |= write_file(STATE / "kubelet.json", kubelet)
         write_file(STATE / "kube-proxy.json", json.dumps(proxy_config(me, settings), indent=2))
         authority, identity = (STATE / "server-ca.crt").read_text(), STATE / "kubelet.pem"
         is_renewed = write_file(
@@ -125,7 +128,11 @@ class Upstream(Distribution):
             # etcd reads its certificate at each connection, and needs no restart.
             systemctl("start", "kube-etcd")
             self._promote(me)
+        # Its pods go on, so this needs no turn among the servers.
+        if self._has_new_config and not restart:
+            systemctl("try-restart", "kubelet")
         systemctl("restart" if restart else "start", *NODE, *(CONTROL_PLANE if is_server else ()))
+        self._has_new_config = False
 
     def _promote(self, me: Node) -> None:
         marker = SERVER / "learner"
@@ -187,7 +194,7 @@ class Upstream(Distribution):
             etcdctl("del", "--prefix", f"/registry/{kind}/", "--dial-timeout=60s")
 
 
-def kubelet_config(me: Node, settings: Settings) -> dict[str, object]:
+def kubelet_config(me: Node, is_server: bool, settings: Settings) -> dict[str, object]:
     config: dict[str, object] = {
         "apiVersion": "kubelet.config.k8s.io/v1beta1",
         "kind": "KubeletConfiguration",
@@ -213,6 +220,8 @@ def kubelet_config(me: Node, settings: Settings) -> dict[str, object]:
             "cpu": str(settings["reserved_cpus"]),
             "memory": f"{settings['reserved_mb']}Mi",
         },
+        "kubeReserved": {"memory": f"{server_mb(settings) if is_server else 0}Mi"},
+        **KUBELET,
     }
     # systemd-resolved's stub is on an address that pods cannot reach.
     if Path("/run/systemd/resolve/resolv.conf").exists():

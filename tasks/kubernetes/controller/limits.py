@@ -1,0 +1,28 @@
+"""What kubelet keeps from pods, with either distribution: docs/operate/limits.md."""
+
+import os
+
+from .common import Settings
+
+# The control plane runs outside any pod, in the pods' part of the node.
+SERVER_MB = 768
+# What a small server still leaves to pods: the hub and one notebook.
+MIN_PODS_MB = 1536
+# Under cgroup v2, kubelet would kill all processes of a container when one runs out of memory.
+KUBELET = {"singleProcessOOMKill": True, "podPidsLimit": 4096}
+
+
+def memory_mb() -> int:
+    return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >> 20
+
+
+def server_mb(settings: Settings) -> int:
+    if settings.get("distribution") == "upstream" and not settings.get("has_budget"):
+        return 0
+    return max(0, min(SERVER_MB, memory_mb() - settings["reserved_mb"] - MIN_PODS_MB))
+
+
+def pods_mb(settings: Settings, is_server: bool) -> int:
+    if settings["left_out"]:
+        return 0
+    return memory_mb() - settings["reserved_mb"] - (server_mb(settings) if is_server else 0)
