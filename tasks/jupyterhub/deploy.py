@@ -37,7 +37,16 @@ STARTUP_S = 600
 # The Service hub-api of hub.yaml.in.
 HUB_API = ("10.43.0.80", 8081)
 # The hub's settings that it reads from its node, so that a change needs no restart. None is secret.
-LIVE = {"admins", "has_marketplace", "idle_minutes", "limits", "max_hours", "name", "sizes"}
+LIVE = {
+    "admins",
+    "has_marketplace",
+    "idle_minutes",
+    "limits",
+    "max_hours",
+    "name",
+    "sizes",
+    "tmp_gib",
+}
 
 
 def kubectl(*words: str, stdin: str = "") -> str:

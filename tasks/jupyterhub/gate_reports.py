@@ -62,6 +62,7 @@ def slurm_node(line: str) -> dict[str, object]:
             "memory": (memory - int(node["AllocMem"])) / 1024,
             "gpus": gpus - gpus_in(node["AllocTRES"]),
         },
+        "threads": int(node["ThreadsPerCore"]),
         "is_open": not CLOSED.search(node["State"]),
         "is_reserved": "RESERVED" in node["State"],
         "reason": reason.partition(" [")[0] or node["State"].lower(),

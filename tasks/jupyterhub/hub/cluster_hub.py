@@ -13,7 +13,7 @@ from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
 from node import SETTINGS, Refusal, gate
 from places import PLACES, STARTS, job_minutes_of, nodes_for, report_of
-from pod_spawner import PodSpawner, pod_config
+from pod_spawner import PodSpawner, pod_config, pod_environment
 from tornado import web
 from wrapspawner import WrapSpawner
 
@@ -99,8 +99,8 @@ class ClusterSpawner(WrapSpawner):
             }
         else:
             self.child_class = PodSpawner
-            own |= pod_config(options, account)
-            environment |= {"CLUSTER_OS_POD": "1"}
+            own |= pod_config(options, account, SETTINGS.get("tmp_gib", 10))
+            environment |= pod_environment(options)
         self.child_config = own | {"environment": environment}
         child = super().construct_child()
         child.options = options

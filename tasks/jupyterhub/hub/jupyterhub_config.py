@@ -11,11 +11,13 @@ from jupyterhub.handlers import default_handlers
 from keys import KeysHandler
 from logins import ClusterAuthenticator
 from node import SETTINGS
+from patient_proxy import PatientProxy
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
 c.JupyterHub.bind_url = "https://0.0.0.0:8443"
 c.JupyterHub.ssl_cert = c.JupyterHub.ssl_key = "/secret/tls.pem"
+c.JupyterHub.proxy_class = PatientProxy
 c.JupyterHub.hub_bind_url = "http://0.0.0.0:8081"
 c.JupyterHub.hub_connect_url = "http://10.43.0.80:8081"
 c.JupyterHub.cookie_secret = bytes.fromhex(Path("/secret/cookie").read_text())

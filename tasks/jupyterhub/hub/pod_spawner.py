@@ -1,6 +1,7 @@
 """A notebook in a pod, which has its node's programs."""
 
 import asyncio
+import math
 import re
 import sys
 from typing import Any
@@ -17,12 +18,29 @@ SYSTEM = ["/usr", "/etc", "/opt/cluster-os", "/run/cluster-os-environments"]
 OPTIONAL = ["/run/munge", "/run/cluster-os-backup", "/var/cache/cluster-os-users"]
 
 
-def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, object]:
+def pod_environment(options: dict[str, Any]) -> dict[str, str]:
+    """Numerical libraries ignore a CPU quota. SLURM's task prolog takes the count from a job."""
+    threads = str(math.ceil(options["cpus"]))
+    return {
+        "CLUSTER_OS_POD": "1",
+        "OMP_NUM_THREADS": threads,
+        "CLUSTER_OS_POD_THREADS": threads,
+    }
+
+
+def pod_config(
+    options: dict[str, Any], account: dict[str, Any], tmp_gib: float
+) -> dict[str, object]:
     home = account["home"]
     # The home itself keeps the pod waiting while /shared is not mounted on its node.
     paths = [*SYSTEM, *OPTIONAL, *["/shared"] * home.startswith("/shared/"), home]
     gpus = {"nvidia.com/gpu": str(int(options["gpus"]))} if options["gpus"] else {}
     memory = f"{int(options['memory'] * 1024)}M"
+    # As on a machine. Full, it still leaves room for the server.
+    shared_memory = {
+        "medium": "Memory",
+        "sizeLimit": f"{int(options['memory'] * 512)}M",
+    }
     return {
         "image": "localhost/base:1",
         "image_pull_policy": "Never",
@@ -37,7 +55,8 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
         "cpu_limit": options["cpus"],
         "mem_guarantee": memory,
         "mem_limit": memory,
-        "extra_resource_limits": gpus,
+        "extra_resource_limits": gpus | {"ephemeral-storage": f"{int(tmp_gib * 1024)}Mi"},
+        "extra_resource_guarantees": {"ephemeral-storage": "1Mi"},
         "extra_pod_config": {
             "activeDeadlineSeconds": int(options["hours"] * 3600),
             "enableServiceLinks": False,
@@ -51,7 +70,8 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
                 "hostPath": {"path": path, "type": "Directory" + "OrCreate" * (path in OPTIONAL)},
             }
             for at, path in enumerate(paths)
-        ],
+        ]
+        + [{"name": "shm", "emptyDir": shared_memory}],
         "volume_mounts": [
             {
                 "name": f"v{at}",
@@ -61,7 +81,8 @@ def pod_config(options: dict[str, Any], account: dict[str, Any]) -> dict[str, ob
                 "mountPropagation": "HostToContainer" if path == "/opt/cluster-os" else "None",
             }
             for at, path in enumerate(paths)
-        ],
+        ]
+        + [{"name": "shm", "mountPath": "/dev/shm"}],
     }
 
 

@@ -76,6 +76,8 @@ async def execute(user: str, code: str) -> None:
     while text := await channel.read_message():
         message = json.loads(text)
         kind, content = message["msg_type"], message["content"]
+        if kind == "status" and content["execution_state"] in ("restarting", "dead"):
+            sys.exit("the kernel has died")
         if message["parent_header"].get("msg_id") != name:
             continue
         if kind == "error":

@@ -92,8 +92,11 @@ def after_starts(nodes: Nodes, starts: list[dict[str, Any]]) -> Nodes:
     """An estimate: each notebook takes the first node that it fits, a lesson's nodes first."""
     nodes = sorted(map(dict.copy, nodes), key=lambda each: not each.get("is_room"))
     for start in starts:
-        size = start | {"cpus": math.ceil(start["cpus"])} if start["where"] == "slurm" else start
         for node in for_notebooks(nodes):
+            # SLURM hands out whole cores.
+            threads = node.get("threads", 1)
+            cpus = math.ceil(start["cpus"] / threads) * threads
+            size = start | {"cpus": cpus} if start["where"] == "slurm" else start
             if node["is_open"] and fits(size, node["free"]):
                 node["free"] = {key: node["free"][key] - size[key] for key in UNITS}
                 break

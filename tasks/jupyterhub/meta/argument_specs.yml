@@ -65,6 +65,11 @@ argument_specs:
         type: float
         default: 60
         context: {unit: minutes, min: 0}
+      jupyterhub_tmp_gib:
+        description: A notebook in a pod is stopped when it has written this much outside its home, such as to `/tmp`.
+        type: float
+        default: 10
+        context: {unit: GiB, min: 0.1, max: 100000}
       jupyterhub_vscode:
         description: Offers VS Code, which is the environment `role.vscode`, of about 430 MB on each node.
         type: bool

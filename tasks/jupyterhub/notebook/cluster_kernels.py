@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_kernel_choice import MINIMAL, NATIVE, PREFIX, default_kernel, own_groups, takes_default
+from cluster_memory import die_first
 from jupyter_client.kernelspec import KernelSpecManager
 from jupyter_core.paths import jupyter_data_dir
 from jupyter_server.services.contents.largefilemanager import AsyncLargeFileManager
@@ -56,6 +57,7 @@ class Kernels(AsyncMappingKernelManager):
         with suppress(OSError):
             python = Path(prefix_of(spec), "bin/python").resolve(strict=True).name
             (Path.home() / ".local/lib" / python / "site-packages").mkdir(parents=True)
+        kwargs["preexec_fn"] = die_first
         return super().pre_start_kernel(kernel_name, kwargs)
 
 

@@ -88,3 +88,9 @@ def test_a_class_that_starts_between_two_reports_fills_both_places():
         }
         starts.append(size(0.5) | {"where": sizes.best_place(size(0.5), places)})
     assert [each["where"] for each in starts] == 2 * ["kubernetes"] + 3 * ["slurm"] + ["kubernetes"]
+
+
+def test_with_hyper_threading_a_notebook_in_slurm_takes_a_whole_core():
+    starts = 2 * [size(0.5) | {"where": "slurm"}]
+    [after] = sizes.after_starts([node(6) | {"threads": 2}], starts)
+    assert after["free"]["cpus"] == 2
