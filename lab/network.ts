@@ -25,7 +25,7 @@ function networkOf(name: string, subnet: number): Network {
 }
 
 /** Finds the lab's network or makes it from the first subnet that nobody on this machine has. */
-export async function ensureNetwork(lab: Lab): Promise<Network> {
+export async function ensureNetwork(lab: Lab, isOffline = false): Promise<Network> {
   const found = await $({ nothrow: true })`docker network inspect ${lab.name}`
   const subnet = /172\.29\.(\d+)\.0\/24/.exec(found.stdout)?.[1]
   if (found.exitCode === 0 && subnet !== undefined) return networkOf(lab.name, Number(subnet))
@@ -34,7 +34,7 @@ export async function ensureNetwork(lab: Lab): Promise<Network> {
   for (let candidate = FIRST_SUBNET; candidate <= LAST_SUBNET; candidate += 1) {
     const network = networkOf(lab.name, candidate)
     if (taken.some((entry) => entry.address.startsWith(`${network.ipv4Prefix}.`))) continue
-    const made = await createNetwork(lab, network)
+    const made = await createNetwork(lab, network, isOffline)
     if (made === undefined) return network
     refusal = made
     if (!/overlap/i.test(made)) break
@@ -45,10 +45,15 @@ export async function ensureNetwork(lab: Lab): Promise<Network> {
 }
 
 /** Undefined when it was made, else docker's words. */
-async function createNetwork(lab: Lab, network: Network): Promise<string | undefined> {
+async function createNetwork(
+  lab: Lab,
+  network: Network,
+  isOffline: boolean,
+): Promise<string | undefined> {
   const subnets = [`${network.ipv4Prefix}.0/24`, `${network.ipv6Prefix}::/64`]
   const labels = [`${LABEL_PROJECT}=${PROJECT}`, `${LABEL_RUN}=${lab.run}`]
   const options = [
+    ...(isOffline ? ['--internal'] : []),
     ...subnets.flatMap((subnet) => ['--subnet', subnet]),
     ...labels.flatMap((label) => ['--label', label]),
   ]

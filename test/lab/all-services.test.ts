@@ -3,6 +3,7 @@
 // small machine for itself.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
+import { accidentTests } from './acceptance/accidents.ts'
 import { dumpTests } from './acceptance/accounting.ts'
 import { restoreTests } from './acceptance/backups.ts'
 import { deathTests } from './acceptance/deaths.ts'
@@ -37,6 +38,7 @@ environmentTests(test, lab)
 dumpTests(test, lab)
 homeTests(test, lab)
 kubernetesTests(test, lab)
+accidentTests(test, lab)
 firstLessonTests(test, lab)
 restoreTests(test, lab)
 deathTests(test, lab)

@@ -89,15 +89,15 @@ export async function converge(node: TestNode): Promise<void> {
 }
 
 /** In the user's server `selftest`, which stays if it `isKept`. */
-export function runCell(
+export const runCell = (
   node: TestNode,
   where: string,
   code: string,
   isKept = true,
-): Promise<string> {
+): Promise<string> => node.read(cellCommand(where, code, isKept))
+
+export function cellCommand(where: string, code: string, isKept = true): string {
   const python = '/opt/cluster-os/envs/role.jupyter/*/bin/python'
   const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
-  return node.read(
-    `${python} -IB ${script} demo ${where} ${quoteWord(code)} ${isKept ? '--keep' : ''}`,
-  )
+  return `${python} -IB ${script} demo ${where} ${quoteWord(code)} ${isKept ? '--keep' : ''}`
 }

@@ -55,6 +55,10 @@ export interface TestNode extends NodeDescription {
 
 export interface NodesOptions {
   readonly base?: string
+  /** A Docker image, in place of a base. */
+  readonly image?: string
+  /** The nodes reach only each other and this machine. */
+  readonly isOffline?: boolean
   /** A folder of this machine that every node has at /mnt/shared. */
   readonly shared?: string
 }
@@ -100,7 +104,7 @@ export function nodesAt({ nodes }: Started, ...positions: readonly number[]): Te
 /** For a suite whose tests share nodes: start in `before`, remove in `after`. */
 export async function startNodes(count: number, options: NodesOptions = {}): Promise<Started> {
   await ensureDaemon()
-  const image = await ensureImage(options.base ?? DEFAULT_BASE)
+  const image = options.image ?? (await ensureImage(options.base ?? DEFAULT_BASE))
   const named = namedLab()?.run ?? ''
   const run = isKept(named) ? named : currentRun()
   if (sequence === 0) {
@@ -110,7 +114,7 @@ export async function startNodes(count: number, options: NodesOptions = {}): Pro
   sequence += 1
   const lab = makeLab(run, sequence)
   await ensureClientKey(lab)
-  const network = await ensureNetwork(lab)
+  const network = await ensureNetwork(lab, options.isOffline)
   const descriptions = Array.from({ length: count }, (_, position) =>
     describeNode(lab, network, image, position + 1),
   )

@@ -33,6 +33,7 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       const saved = await runCell(page, `${save}; print(os.getuid(), os.getcwd(), numpy.__file__)`)
       assert.match(saved, new RegExp(`^${uid} /shared/home/demo /opt/cluster-os/envs/demo/`))
       await assertConfined(lab, (line) => runCell(page, line))
+      assert.match(await runCell(page, "data = b'x' * 2**31"), /ran out of memory/)
       await stopNotebook(page)
       await startNotebook(page, 'SLURM', 'demo')
       const load =

@@ -14,7 +14,7 @@ const USERS_PORT = 18_786
 const FIRST_EPHEMERAL = 32_768
 
 /** The rows of the table for the roles that are on, as `doctor` writes them. */
-async function documented(node: TestNode): Promise<string[]> {
+export async function documented(node: TestNode): Promise<string[]> {
   const roles = (await statusOn(node))?.services?.map(({ role }) => role) ?? []
   const page = readFileSync(join(ROOT, 'docs/operate/networking.md'), 'utf8')
   return [...page.matchAll(/^\| (\d.*?) \| (.*?) \|/gm)].flatMap(([, ports = '', owners = '']) =>
@@ -29,8 +29,8 @@ interface Service {
 }
 
 /** These have no socket: the kernel forwards them. */
-async function services(node: TestNode): Promise<Target[]> {
-  const { items } = JSON.parse(await node.read('kubectl get services -A -o json')) as {
+async function services(node: TestNode, api: TestNode): Promise<Target[]> {
+  const { items } = JSON.parse(await api.read('kubectl get services -A -o json')) as {
     items: Service[]
   }
   return items.flatMap(({ spec }) =>
@@ -41,7 +41,12 @@ async function services(node: TestNode): Promise<Target[]> {
   )
 }
 
-async function assertClosed(node: TestNode, table: readonly string[]): Promise<Target[]> {
+/** `api`: a node that has kubectl. */
+export async function assertClosed(
+  node: TestNode,
+  table: readonly string[],
+  api = node,
+): Promise<Target[]> {
   const isInTable = ([protocol, , port]: Target): boolean =>
     table.some((row) => {
       const [, first, last = first, name] = /^(\d+)(?:-(\d+))?\/(\w+)/.exec(row) ?? []
@@ -49,9 +54,11 @@ async function assertClosed(node: TestNode, table: readonly string[]): Promise<T
     })
   const isClient = (each: Target) =>
     each[0] === 'udp' && each[2] >= FIRST_EPHEMERAL && !isInTable(each)
-  const tried = [...(await listeners(node)), ...(await services(node))].filter((e) => !isClient(e))
+  const tried = [...(await listeners(node)), ...(await services(node, api))].filter(
+    (e) => !isClient(e),
+  )
   const open = await reachable(node, tried)
-  const lan = (await node.read('ip -brief address show eth0')).split(/[ /]/)
+  const lan = (await node.read(`ip -brief address | grep -F ' ${node.ipv4}/'`)).split(/[ /]/)
   const wrong = open.filter((each) => !lan.includes(each[1]) || !isInTable(each))
   assert.deepEqual(wrong, [], `${wrong.join(' ')}\n${await node.read('ss -tulnpe')}`)
   const { ipv4, ipv6 } = node

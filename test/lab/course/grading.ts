@@ -24,7 +24,7 @@ const SOURCE = JSON.stringify({
 })
 export const WRITE_SOURCE = `mkdir -p source/ps1; echo ${quoteWord(SOURCE)} >source/ps1/p.ipynb
   echo 4 >source/ps1/data`
-const RELEASE = `${WRITE_SOURCE}; nbgrader generate_assignment ps1; nbgrader release_assignment ps1`
+export const RELEASE = `${WRITE_SOURCE}; nbgrader generate_assignment ps1; nbgrader release_assignment ps1`
 
 const PRYING = `import glob, os, socket
 paths = ['${TEACHERS}/gradebook.db', '${TEACHERS}/submitted/lise', '${PHYSICS}/hand-in/lise',
@@ -42,7 +42,7 @@ notebook['cells'][0]['source'] = sys.argv[1]
 for cell in notebook['cells'][1:]: cell['metadata']['tags'] = ['skip-execution']
 json.dump(notebook, open('p.ipynb', 'w'))`
 
-const submit = (code: string, course = 'physics', name = 'ps1'): string =>
+export const submit = (code: string, course = 'physics', name = 'ps1'): string =>
   `test -d ${course}/${name} || nbgrader fetch_assignment ${name} --course ${course}
   cd ${course}/${name}; python3 -c ${quoteWord(ANSWER)} ${quoteWord(code)}; nbgrader submit ${name}
   cd "$(ls -d ~/${course}-shared/hand-in/$USER/${name}+* | tail -1)"`

@@ -13,6 +13,7 @@ export const MESH_ADDRESS = "ip -4 -brief address show cos0 | awk -F '[ /]+' '{ 
 export interface Guest {
   readonly name: string
   readonly id: string
+  readonly address: string
   readonly banner: string
   readonly read: (script: string) => Promise<string>
   readonly until: (command: string) => Promise<string>
@@ -46,7 +47,7 @@ export async function joinedGuest(
   await until(`ping -c 1 ${await overlayOf(member)}`)
   const listed = (await membersOn(member)).find(({ hostname }) => hostname === name)
   assert.ok(listed, `${name} is no member`)
-  return { name, id: listed.id, banner, read, until }
+  return { name, id: listed.id, address, banner, read, until }
 }
 
 /** Boots the bare image with a seed that lets it neither vote nor lead. `devices` has its cable. */
@@ -55,8 +56,9 @@ export async function startWorker(
   devices: readonly string[][],
   member: TestNode,
   shop: Workshop,
+  operator = shop.operator,
 ): Promise<Guest> {
-  const seed = shop.operator.seed(hostname, ['--no-coordinate', '--ssh-key', shop.at('key.pub')])
+  const seed = operator.seed(hostname, ['--no-coordinate', '--ssh-key', shop.at('key.pub')])
   const bootcmd = [NO_TIME_POOL, FIXED_ADDRESSES]
   const disks = await shop.bareImage(hostname, seed, { hostname, bootcmd })
   await $`truncate --size 16G ${shop.at(hostname)}`

@@ -42,6 +42,13 @@ export class Room {
     return room
   }
 
+  /** Around a lab that runs already. `close` removes it, unless LAB= keeps it. */
+  static async around(lab: Started, shop: Workshop): Promise<Room> {
+    const room = new Room(lab)
+    await room.#serveDhcp(shop.at('leases'))
+    return room
+  }
+
   /** The flags that send an operator's command through the first member. */
   get via(): string[] {
     const { folder } = this.#lab.lab

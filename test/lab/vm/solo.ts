@@ -56,6 +56,17 @@ export class Solo {
     return new Solo(shop, firmware, await freePort())
   }
 
+  /** Boots the bare image, with no installer. */
+  static async fromImage(shop: Workshop, ...devices: string[][]): Promise<Solo> {
+    await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
+    const seed = shop.operator.seed('room', ['--no-wifi', '--ssh-key', shop.at('key.pub')])
+    const [, cidata = []] = await shop.bareImage('disk', seed, { hostname: 'solo' })
+    await $`truncate --size ${DISK_BYTES} ${shop.at('disk')}`
+    const solo = new Solo(shop, 'bios', await freePort())
+    await solo.boot(cidata, ...devices)
+    return solo
+  }
+
   /** Unlike other guests, it comes back when it reboots. */
   async boot(...devices: string[][]): Promise<void> {
     const forward = `hostfwd=tcp:127.0.0.1:${this.port}-:22`
