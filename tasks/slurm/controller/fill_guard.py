@@ -41,9 +41,18 @@ class Space:
     room: int
 
     @property
+    def margin(self) -> int:
+        """It should last for some seconds of writing to a fast disk."""
+        return min(max(self.size // 20, 4 * GIB), self.size // 2)
+
+    @property
     def is_low(self) -> bool:
-        """It must last for some seconds of writing to a fast disk."""
-        return self.room < min(max(self.size // 20, 4 * GIB), self.size // 4)
+        return self.room < self.margin
+
+    @property
+    def poll_s(self) -> float:
+        """A small disk fills sooner."""
+        return min(max(self.margin / (4 * GIB), 0.05), 1) * POLL_S
 
 
 def space_of(path: Path) -> Space:
@@ -96,8 +105,8 @@ class Authors:
 
 
 def send(job: str, number: int) -> None:
-    """To the job's processes on this node, but not to slurmstepd."""
-    for folder in Path("/proc").glob("[0-9]*"):
+    """To the job's processes on this node, the newest first, but not to slurmstepd."""
+    for folder in reversed(list(Path("/proc").glob("[0-9]*"))):
         with suppress(OSError):
             if folder.stat().st_uid != 0 and job_of(int(folder.name)) == job:
                 os.kill(int(folder.name), number)
@@ -157,14 +166,18 @@ class FillGuard:
     def _run(self, path: Path) -> None:
         failure = ""
         while path in self._names:
+            poll_s: float = POLL_S
             try:
-                if self._is_due(path):
-                    self._watch(path, self._names[path])
+                if slurm.has_jobs():
+                    space = space_of(path)
+                    poll_s = space.poll_s
+                    if space.is_low:
+                        self._watch(path, self._names.get(path, ""))
             except OSError as error:
                 if str(error) != failure:
                     log(f"cannot watch the jobs that write to {path}: {error}")
                 failure = str(error)
-            time.sleep(POLL_S)
+            time.sleep(poll_s)
 
     def _watch(self, path: Path, name: str) -> None:
         writers: dict[str, Writer] = {}

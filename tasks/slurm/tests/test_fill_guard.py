@@ -10,7 +10,7 @@ from writes import Writes
 
 @pytest.mark.parametrize(
     "size, room, is_low",
-    [(1000, 51, False), (1000, 49, True), (40, 5, False), (40, 3, True), (2, 0.6, False)],
+    [(1000, 51, False), (1000, 49, True), (40, 5, False), (40, 3, True), (2, 1.1, False)],
 )
 def test_space_is_low_some_seconds_of_writing_before_the_reserve(size, room, is_low):
     assert Space(size * GIB, int(room * GIB)).is_low == is_low

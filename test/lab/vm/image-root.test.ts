@@ -23,7 +23,7 @@ const TAG = `cluster-os-lab:image-root-${process.pid}`
 const UNITS = 'etc/systemd/system'
 const MASKED = `systemd-networkd.service systemd-networkd.socket systemd-udevd.service
   systemd-udev-trigger.service apparmor.service getty@.service console-getty.service
-  cluster-os-console.service`.split(/\s+/)
+  cluster-os-console.service nfs-client.target run-rpc_pipefs.mount`.split(/\s+/)
 const LEFT_OUT = ['./boot', './usr/lib/firmware', './usr/lib/modules']
 
 let shop: Workshop
@@ -56,11 +56,13 @@ async function importRoot(): Promise<void> {
   await writeAdditions(added)
   await $`zstd -qd -o ${disk} ${IMAGE.image}`
   const start = await $`partx --noheadings --output START --nr 1 ${disk}`
-  await $`mount -o ro,noload,loop,X-mount.mkdir,offset=${Number(start.stdout) * 512} ${disk} ${root}`
+  await $`mount -o loop,X-mount.mkdir,offset=${Number(start.stdout) * 512} ${disk} ${root}`
   try {
     const excluded = LEFT_OUT.map((path) => `--exclude=${path}`)
     // Without the folders, which would replace the image's own modes.
     const files = (await $`find ${added} ! -type d -printf ${'./%P\\n'}`).stdout.trim().split('\n')
+    // Docker refuses an archive that has a path twice.
+    await $({ cwd: root })`rm -f ${files}`
     await $`set -o pipefail; tar -c --xattrs --numeric-owner ${excluded} -C ${root} . -C ${added} ${files} | docker import - ${TAG}`
   } finally {
     await $`umount ${root}`
