@@ -22,7 +22,7 @@ const MORNING = `echo morning >>replaced; echo morning >deleted; mkdir gone; mv 
 const LISTING = `find . -printf '%y %m %u %g %p %l\\n' | LC_ALL=C sort | cat -v
   find . -type f -exec md5sum {} + | LC_ALL=C sort | cat -v`
 const FOLDER = '/shared/public/work'
-const LOCAL = '/home/ops/work'
+const LOCAL = '/var/tmp/work'
 
 let cluster: Cluster
 let [one, two, three] = [] as unknown as [TestNode, TestNode, TestNode]
