@@ -16,7 +16,7 @@ from pathlib import Path
 import slurm
 from cluster_os.progress import size_text
 from cluster_os.system import Failure, log, read_json, write_file
-from job_processes import job_of, only_job_of
+from job_processes import job_of, only_job_of, owners
 from writes import MAX_FILES, Write, Writes
 
 # The last job that was stopped here.
@@ -106,10 +106,10 @@ class Authors:
 
 def send(job: str, number: int) -> None:
     """To the job's processes on this node, the newest first, but not to slurmstepd."""
-    for folder in reversed(list(Path("/proc").glob("[0-9]*"))):
+    for pid, uid in reversed(owners().items()):
         with suppress(OSError):
-            if folder.stat().st_uid != 0 and job_of(int(folder.name)) == job:
-                os.kill(int(folder.name), number)
+            if uid != 0 and job_of(pid) == job:
+                os.kill(pid, number)
 
 
 def stop(job: str, why: str) -> None:

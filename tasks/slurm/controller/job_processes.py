@@ -26,22 +26,27 @@ def job_of(pid: int) -> str:
     return ""
 
 
-def only_job_of(uid: int) -> str:
-    """Empty unless all of this user's processes here are in one job."""
-    jobs = set()
+def owners() -> dict[int, int]:
+    """The uid of each process, by pid, the lowest first."""
+    found = {}
     for folder in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
-            if folder.stat().st_uid == uid:
-                job = job_of(int(folder.name))
-                # One that has just ended has no ancestors either.
-                jobs |= {job} if job or folder.exists() else set()
+            found[int(folder.name)] = folder.stat().st_uid
+    return found
+
+
+def only_job_of(uid: int) -> str:
+    """Empty unless all of this user's processes here are in one job."""
+    by_pid = {pid: job_of(pid) for pid, owner in owners().items() if owner == uid}
+    # One that has just ended has no ancestors either.
+    jobs = {job for pid, job in by_pid.items() if job or Path(f"/proc/{pid}").exists()}
     return jobs.pop() if len(jobs) == 1 else ""
 
 
 def raise_oom_scores() -> None:
     """SLURM gives each task 0, which its task prolog is not allowed to change. Children inherit it."""
-    for folder in Path("/proc").glob("[0-9]*"):
+    for pid, uid in owners().items():
         with suppress(OSError):
-            score = folder / "oom_score_adj"
-            if folder.stat().st_uid and score.read_text() == "0\n" and job_of(int(folder.name)):
+            score = Path(f"/proc/{pid}/oom_score_adj")
+            if uid and score.read_text() == "0\n" and job_of(pid):
                 score.write_text(str(OOM_SCORE))

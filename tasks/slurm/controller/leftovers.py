@@ -11,6 +11,7 @@ from functools import partial
 from pathlib import Path
 
 from cluster_os.system import ACCOUNTS, read_text, succeeds
+from job_processes import owners
 
 FOLDERS = (Path("/dev/shm"), Path("/dev/mqueue"))
 # By their table in /proc/sysvipc: the option of ipcrm.
@@ -32,7 +33,7 @@ def objects() -> Iterator[tuple[int, Callable[[], object]]]:
     for table, option in SYSTEM_V.items():
         rows = [line.split() for line in read_text(Path("/proc/sysvipc", table)).splitlines()]
         for row in rows[1:]:
-            yield (int(row[rows[0].index("uid")]), partial(succeeds, "ipcrm", option, row[1]))
+            yield int(row[rows[0].index("uid")]), partial(succeeds, "ipcrm", option, row[1])
 
 
 def is_cluster_user(uid: int) -> bool:
@@ -42,18 +43,10 @@ def is_cluster_user(uid: int) -> bool:
         return False
 
 
-def active_uids() -> set[int]:
-    found = set()
-    for folder in Path("/proc").glob("[0-9]*"):
-        with suppress(OSError):
-            found.add(folder.stat().st_uid)
-    return found
-
-
 def sweep() -> None:
     # Listed first, so that nothing of a process that starts meanwhile is deleted.
     listed = [(uid, delete) for uid, delete in objects() if uid and is_cluster_user(uid)]
-    active = active_uids() if listed else set()
+    active = set(owners().values()) if listed else set()
     for uid, delete in listed:
         if uid not in active:
             delete()

@@ -76,7 +76,7 @@ class Slurm(Controller):
     def __init__(self) -> None:
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
-        self.rooms, self.absent, self.registration = (Rooms(), AbsentNodes(), Registration())
+        self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
         self.guard, self.memory_mb = fill_guard.FillGuard(), 0
         self.listers: dict[str, Lister] = {}
         # What the last good check of this node rested on, and how long it holds.
@@ -160,7 +160,7 @@ class Slurm(Controller):
         started = [invocation(f"{unit}.service") for unit in UNITS] + controllers_of(view)
         role = view.revision, view.paused
         can_resize = RESIZING.exists() and not slurm.has_jobs()
-        return (role, marks, started, features, self.silent_mounts(), SLEPT.exists(), can_resize)
+        return role, marks, started, features, self.silent_mounts(), SLEPT.exists(), can_resize
 
     def silent_mounts(self) -> list[str]:
         self.listers = {each: self.listers.get(each) or Lister(Path(each)) for each in mounts()}
