@@ -64,7 +64,8 @@ export const IMAGE_ONLY = {
   network: {
     reason: "Docker sets a container's addresses and mounts its /etc/resolv.conf",
     packages: ['systemd-resolved'],
-    files: ['etc/systemd/network/80-cluster-os.network'],
+    files: words(`etc/systemd/network/80-cluster-os.network
+      etc/systemd/resolved.conf.d/cluster-os.conf`),
     maskedUnits: ['systemd-networkd-wait-online.service'],
   },
   wireless: {

@@ -33,6 +33,7 @@ roles:
   jupyterhub: {vars: {jupyterhub_vscode: false}}
   nbgrader: {}
 `
+const DHCP_CLIENT = '68/udp'
 const takeMemory = (mib: number): string => `python3 -c 'data = b"x" * ${mib} * 2**20'`
 const FORK_LOOP = `import os, time
 for count in range(300):
@@ -159,7 +160,7 @@ test('a machine that is no member reaches only the documented ports', async () =
   const link = `$(ip -brief address show to ${pc.address} | cut -d ' ' -f 1)`
   await pc.read(`ip address replace ${ipv6}/64 dev ${link} nodad`)
   const node = { ...lab.node, ipv4: pc.address, ipv6, read: pc.read }
-  const tried = await assertClosed(node, await documented(lab.node), lab.node)
+  const tried = await assertClosed(node, [...(await documented(lab.node)), DHCP_CLIENT], lab.node)
   // slurmd and the notebook in its pod were among them.
   for (const each of [/,6818 /, /,10\.42\.[\d.]+,8888 /]) assert.match(`${tried.join(' ')} `, each)
   await runCell(lab.node, 'kubernetes', 'pass', false)
