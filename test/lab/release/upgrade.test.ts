@@ -15,7 +15,7 @@ import { converge } from '../kubernetes.ts'
 import { releasedCheckout } from '../released.ts'
 import { untilLeasing } from '../shared.ts'
 import { contents, WRITE_ON, writeThesis } from '../upgraded.ts'
-import { until } from '../wait.ts'
+import { until, untilThere } from '../wait.ts'
 import { addReleaseDisk } from './disk.ts'
 
 const test = labSuite('lab/release/upgrade', { timeoutMs: 1_700_000 })
@@ -27,6 +27,9 @@ let jobs: { finished: string; running: string; queued: string }
 let token: string
 let turns: Turns | undefined
 let before: Record<string, unknown>
+let sizes: string
+
+const SIZES = `sinfo -hN -p all -o %m; kubectl get nodes -o jsonpath='{..allocatable.memory}'`
 
 test.before(async () => lab.create('all', addReleaseDisk, await releasedCheckout(LAST_RELEASE)))
 test.after(async () => {
@@ -47,6 +50,7 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
   await node.read('kubectl create configmap kept --from-literal=key=value')
   token = await askHub(node)
   before = await contents(lab.cluster)
+  sizes = await node.read(SIZES)
   turns = new Turns(nodes, '/shared/home/demo')
 })
 
@@ -76,6 +80,19 @@ test('the nodes cache folders once the job has ended, and no read was stale on t
   await turns.stop()
   assert.deepEqual(turns.stale, [])
   await lab.node.read('rm -r ~demo/turns-*')
+})
+
+test("SLURM's and Kubernetes' sizes stay until the operator accepts the new ones", async () => {
+  assert.equal(await lab.node.read(SIZES), sizes)
+  const offered = (await lab.node.read('cluster-os status')).matchAll(/cluster-os (config set .*)/g)
+  const commands = [...offered].map(([, words = '']) => words)
+  assert.match(commands.join(), /memory_budget true,.*slurm_private_tmp true$/)
+  for (const words of commands) await lab.operate(words)
+  await converge(lab.node)
+  const fresh = 'test $(sinfo -hN -p all -t idle -o %d | grep -cvx 0) = 3'
+  await untilThere(lab.node, `${fresh} || ! sleep 1`)
+  assert.ok(Number.parseInt(await lab.node.read(SIZES), 10) < Number.parseInt(sizes, 10))
+  assert.equal(await lab.as('demo', 'srun -N3 ls -A /var/tmp'), '')
 })
 
 test('the whole selftest passes, and a dry run of all roles would change nothing', async () => {
