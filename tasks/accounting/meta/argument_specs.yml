@@ -31,6 +31,7 @@ argument_specs:
           By user: `jobs`, `cpus`, `gpus`, `time` and `share`. A key replaces the general one.
         type: dict
         context:
+          keys_refer_to: user
           values: &limits
             type: dict
             options:
@@ -44,7 +45,7 @@ argument_specs:
         description: >-
           The same by group, for the jobs in its account. `jobs`, `cpus` and `gpus` count its members together.
         type: dict
-        context: {values: *limits, strict: true, also: [null]}
+        context: {values: *limits, keys_refer_to: user_group, strict: true, also: [null]}
       accounting_local_users:
         description: Accounts outside the configuration that may submit jobs.
         type: list

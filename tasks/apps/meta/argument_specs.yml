@@ -5,7 +5,7 @@ argument_specs:
       apps_group:
         description: The users of this group get kubectl and helm.
         type: str
-        context: {pattern: '([a-z_][a-z0-9_.-]*)?', takes: the name of a group of users}
+        context: {pattern: '([a-z_][a-z0-9_.-]*)?', refers_to: user_group, takes: the name of a group of users}
       apps_quota:
         description: >-
           Changes keys of each user's quota, such as `{pods: 50}`.

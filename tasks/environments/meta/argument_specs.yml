@@ -17,6 +17,7 @@ argument_specs:
           Other limits by user, such as `{alice: {count: 10, gib: 60}}`.
         type: dict
         context:
+          keys_refer_to: user
           values:
             type: dict
             options:

@@ -24,7 +24,7 @@ argument_specs:
           Users who may open everybody's notebooks, and see use and backups. One who is taken off the list stays admin
           until the page "Admin" says otherwise, or the account ends.
         type: list
-        context: {takes: 'a list of users, such as [ada]', strict: true, also: [null]}
+        context: {takes: 'a list of users, such as [ada]', refers_to: user, strict: true, also: [null]}
       jupyterhub_sizes:
         description: The start form's sizes. The first is preselected.
         type: list
@@ -37,7 +37,7 @@ argument_specs:
         options:
           name: {type: str, required: true, context: {strict: true, pattern: '.+', takes: one line of text}}
           cpus: {type: float, context: {min: 0.5, max: 1024, pattern: &halves '[0-9]+([.][05]0*)?', takes: 0.5 to 1024 in steps of 0.5}}
-          memory: {type: float, context: {unit: GiB, min: 0.5, max: 65536, pattern: *halves, takes: 0.5 to 65536 GiB in steps of 0.5}}
+          memory: {type: float, context: {unit: GiB, min: 0.5, max: 65536, usual_max: 1000, pattern: *halves, takes: 0.5 to 65536 GiB in steps of 0.5}}
           gpus: {type: int, context: {min: 0, max: 64}}
         context:
           strict: true

@@ -17,12 +17,13 @@ argument_specs:
         default: 512
         context:
           unit: MiB
+          usual_min: 100
           pattern: '[0-9]+[kK]?|unlimited|UNLIMITED|infinite|INFINITE'
           takes: 'a whole number of MiB, or a size such as 2G'
       slurm_reserved_mb:
         description: The memory of each node that neither jobs nor pods get.
         type: float
-        context: {unit: MiB, default_text: 'the parts of the system and of logins; without `memory_budget` 5 %, at least 256'}
+        context: {unit: MiB, usual_min: 100, default_text: 'the parts of the system and of logins; without `memory_budget` 5 %, at least 256'}
       slurm_max_nodes:
         description: The most nodes that can register.
         type: raw
@@ -62,7 +63,7 @@ argument_specs:
       slurm_compute_group:
         description: On nodes of this group, SSH admits only users who have a job there.
         type: str
-        context: {pattern: '\S+', takes: the name of a group}
+        context: {pattern: '\S+', refers_to: inventory_group, takes: the name of a group}
       slurm_sleep_after:
         description: A node that is idle for this time powers off.
         type: str
@@ -84,13 +85,14 @@ argument_specs:
         type: list
         elements: dict
         options:
-          nodes: {type: str, required: true, context: {strict: true, pattern: '\w{1,64}', takes: the name of a group of nodes}}
-          course: {type: str, context: {strict: true, pattern: '[a-z_][a-z0-9._-]{0,31}', takes: the name of a group of users}}
+          nodes: {type: str, required: true, context: {strict: true, refers_to: node_group, pattern: '\w{1,64}', takes: the name of a group of nodes}}
+          course: {type: str, context: {strict: true, refers_to: user_group, pattern: '[a-z_][a-z0-9._-]{0,31}', takes: the name of a group of users}}
           hours:
             type: str
             required: true
             context:
               strict: true
+              format: weekly_hours
               pattern: '((Mon|Tue|Wed|Thu|Fri|Sat|Sun)(-(Mon|Tue|Wed|Thu|Fri|Sat|Sun))?(, ?(?=[A-Z])| (?=[0-9]))){1,7}([01]?[0-9]|2[0-3]):[0-5][0-9]-(([01]?[0-9]|2[0-3]):[0-5][0-9]|24:00)'
               takes: 'days and hours, such as Tue 10:00-12:00 or "Mon-Wed,Fri 8:00-18:00"'
         context:

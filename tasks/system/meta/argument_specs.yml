@@ -7,6 +7,7 @@ argument_specs:
         type: str
         context:
           pattern: '(UTC|[A-Z][A-Za-z]+(/[A-Za-z0-9_+-]+)+)?'
+          refers_to: time_zone
           takes: 'a name such as Europe/Berlin'
           strict: true
       system_window:
@@ -14,6 +15,7 @@ argument_specs:
         type: str
         context:
           pattern: '(([Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii]|[Ss][Aa][Tt]|[Ss][Uu][Nn])[A-Za-z]* ([01]?[0-9]|2[0-3]):[0-5][0-9])?'
+          format: weekly_time
           takes: 'a day and a time in UTC, such as Sun 03:00'
           strict: true
       system_window_hours:

@@ -5,7 +5,10 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import { configSchema } from '../../../agent/src/cli/role-settings/schema.ts'
 import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
 import { builtInCatalog, operatorNames } from '../../../agent/src/cluster/role-settings/catalog.ts'
-import { checkSettings } from '../../../agent/src/cluster/role-settings/check-config.ts'
+import {
+  checkSettings,
+  doubtfulValues,
+} from '../../../agent/src/cluster/role-settings/check-config.ts'
 import { MESH, SERVICES } from '../../../agent/src/cluster/services/builtin-roles.ts'
 import { suite } from '../../harness.ts'
 
@@ -97,6 +100,7 @@ environments_user_limits: {a: {count: 0}, b: {gib: 0.001}}
 lan_ports: 8080, user_ports: members, lan_address: 172.18.0.240, lan_name: room.local
 shared_reserve: 20G, users_login_memory: 8GB, slurm_memory_per_cpu: 2G, accounting_max_time: 2w
 kubernetes_replace_after: 30m, system_accept_outage: "yes", jupyterhub_limits: {memory: 8G}
+slurm_timetable: [{nodes: all, hours: tuesday 10:00 - 12:00}], system_window: su 3am
 backup_hours: 3, system_window: "SUNDAY 3:00", apps_group: class, nvidia_packages: a`
 
 test('every spelling that a role can use passes, also in the schema for editors', () => {
@@ -129,6 +133,48 @@ test("a site's own variables and those that commands write do not warn", () => {
 test('a setting under the wrong role, or without its prefix, is pointed out', () => {
   assert.match(check(inRole('slurm', 'accounting_max_time: 1d')), /but of accounting$/)
   assert.match(check(inRole('slurm', 'max_nodes: 5')), /did you mean slurm_max_nodes/)
+})
+
+const NAMES = 'groups: {room: {nodes: [a]}}\nusers: {ada: {groups: [physics]}}\n'
+const doubts = (text: string, before = ''): string =>
+  doubtfulValues(desired(text), catalog, desired(before)).join('\n')
+const lesson = (entry: string): string => `slurm_timetable: [{${entry}}]`
+
+test('a valid value that nobody means gives one warning, with the likely one', () => {
+  for (const [vars, wanted] of [
+    ['system_timezone: Europe/Berln', /Berln is not a known time zone; .* Europe\/Berlin\?$/],
+    ['system_timezone: Europe/BERLIN', /did you mean Europe\/Berlin\?$/],
+    ['slurm_memory_per_cpu: 4', /4 means 4 MiB, .* did you mean 4G\?$/],
+    ['slurm_reserved_mb: "2"', /did you mean 2G\?$/],
+    ['jupyterhub_sizes: [{name: A, memory: 4096}]', /memory: 4096 means 4096 GiB.* 4096M\?$/],
+    [lesson('nodes: ROOM, hours: Tue 10-12'), /nodes: ROOM is not a group of nodes.* room\?$/],
+    [lesson('nodes: gpu, hours: Tue 10-12'), /gpu is not a group of nodes/],
+    [lesson('nodes: all, course: phisics, hours: Tue 10-12'), /did you mean physics\?$/],
+    [lesson('nodes: all, hours: Mon-Fri 9:00-5:00'), /lasts 20 hours.* 9:00-17:00$/],
+    ['slurm_compute_group: rom', /did you mean room\?$/],
+    ['apps_group: chemistry', /chemistry is not a group of any user in the configuration$/],
+    ['jupyterhub_admins: [ada, adda]', /adda is not a user/],
+    ['accounting_group_limits: {physiks: {jobs: 1}}', /did you mean physics\?$/],
+    ['accounting_user_limits: {eda: {jobs: 1}}', /did you mean ada\?$/],
+    ['environments_user_limits: {bob: {count: 1}}', /bob is not a user/],
+  ] as const) {
+    const text = `${NAMES}vars: {${vars}}`
+    assert.equal(check(text), '')
+    assert.match(doubts(text), wanted)
+    assert.doesNotMatch(doubts(text), /\n/)
+    assert.equal(doubts(text, text), '', 'a stored value warns no more')
+  }
+})
+
+test('values that are meant give no warning', () => {
+  for (const vars of [
+    'system_timezone: Asia/Kolkata, slurm_memory_per_cpu: 1024, slurm_compute_group: gpu',
+    'system_timezone: Etc/GMT+1, slurm_memory_per_cpu: 4M, slurm_compute_group: label_rack_a',
+    'system_timezone: "", slurm_memory_per_cpu: unlimited, slurm_compute_group: slurm_worker',
+    'system_timezone: "{{ zone }}", slurm_reserved_mb: 0, jupyterhub_admins: null',
+    lesson('nodes: room, course: physics, hours: Fri 22:00-6:00'),
+  ])
+    assert.equal(doubts(`${NAMES}vars: {${vars}}`), '')
 })
 
 test.run()

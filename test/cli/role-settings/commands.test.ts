@@ -109,6 +109,22 @@ test('neither a broken declaration nor a stored mistake blocks a change', async 
   await change('config revert 3')
 })
 
+test('an unlikely value is signed with a warning, and so is the removal of its group', async () => {
+  write('web/site.yml', '- hosts: all\n')
+  write(
+    'web/meta/argument_specs.yml',
+    SPECS.replace('unit: seconds', 'unit: seconds, usual_min: 5'),
+  )
+  assert.match(await change('deploy HOME/web -e web_timeout=2'), /^warning: .* unusually little/)
+  const timetable = 'slurm_timetable: [{nodes: room, hours: tue 10-12}]'
+  write('next.yml', `groups: {room: {nodes: [a]}}\nroles: {slurm: {vars: {${timetable}}}}\n`)
+  assert.equal((await call(there(`config apply HOME/next.yml --check`))).stderr, '')
+  const before = await version()
+  await done(there(`config apply HOME/next.yml ${WITH}`))
+  while ((await version()) === before) await pause(systemClock, 5)
+  assert.match(await change('config unset groups.room'), /^warning: .* room is not a group/)
+})
+
 test('the listing refuses a role that does not exist', async () => {
   assert.equal((await failed(there('config settings slrum'))).hint, 'did you mean slurm?')
 })

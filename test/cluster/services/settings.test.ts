@@ -35,6 +35,12 @@ const CONVERTED: [name: string, given: unknown, value: unknown][] = [
   ['shared_replace_after', '1d', '24h'],
   ['users_login_memory', '1.5GiB', '1536M'],
   ['slurm_memory_per_cpu', '2G', 2048],
+  [
+    'slurm_timetable',
+    [{ nodes: 'a', hours: 'tuesday\u00a02 – 4pm' }],
+    [{ nodes: 'a', hours: 'Tue 14:00-16:00' }],
+  ],
+  ['system_window', 'Sundays at 3am', 'Sun 3:00'],
   ['slurm_sleep_after', '1.1h', 3960],
   ['slurm_sleep_after', undefined, 'off'],
   ['kubernetes_replace_after', '30m', 1800],

@@ -245,7 +245,8 @@ test("a user's jobs are limited only by user_limits or by the setting", async ()
 test('a mistake in the timetable is refused', async () => {
   const rows: [object, RegExp][] = [
     [{ hours: 'Mon-Wed, Fri 8:00-24:00', course: 'physics-1' }, /SlurmctldHost/],
-    [{ hours: 'Tue 10-12' }, /takes days and hours/],
+    [{ hours: 'tuesday 10:00 – 12:00' }, /SlurmctldHost/],
+    [{ hours: 'Tue 10:00' }, /takes days and hours/],
     [{ hours: 'Tue 10:00-12:00', curse: 'physics' }, /curse/],
   ]
   for (const [entry, line] of rows) {

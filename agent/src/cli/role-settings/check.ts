@@ -13,6 +13,7 @@ import {
 } from '../../cluster/config/document.ts'
 import {
   checkSettings,
+  doubtfulValues,
   type Finding,
   sideEffects,
 } from '../../cluster/role-settings/check-config.ts'
@@ -21,7 +22,7 @@ import { ClusterError } from '../../shared/errors.ts'
 import { warn } from '../../shared/warnings.ts'
 import { activeDesired, loadCatalog } from './load.ts'
 
-/** Throws DESIRED for a new wrong value. Warns of unknown names and of side effects. */
+/** Throws DESIRED for a new wrong value. Warns of unknown names, unlikely values and side effects. */
 export async function refuseWrongSettings(
   document: string,
   view: ConfigView,
@@ -29,11 +30,11 @@ export async function refuseWrongSettings(
   context: CommandContext,
 ): Promise<void> {
   const desired = withServices(parseDesired(document, 'the document'), view.services ?? [])
-  const { findings, effects } = await introduced(desired, activeDesired(view), flags, context)
+  const { findings, warnings } = await introduced(desired, activeDesired(view), flags, context)
   const refused = findings.find(({ kind }) => kind === 'value')
   for (const finding of findings) if (finding !== refused) warn(finding.message)
   if (refused === undefined) {
-    for (const effect of effects) warn(effect)
+    for (const warning of warnings) warn(warning)
     return
   }
   throw new ClusterError('DESIRED', refused.message, {
@@ -46,6 +47,7 @@ export async function warnOfSettings(document: string, context: CommandContext):
   const desired = withServices(parseDesired(document, 'the document'), defaultServices())
   const catalog = await loadCatalog(desired, () => false, {}, context)
   for (const { message } of checkSettings(desired, catalog)) warn(message)
+  for (const doubt of doubtfulValues(desired, catalog)) warn(doubt)
 }
 
 /** They are notes, because a role that fails on a value reports that itself. */
@@ -65,13 +67,21 @@ async function introduced(
   before: Desired,
   flags: AskFlags,
   context: CommandContext,
-): Promise<{ findings: Finding[]; effects: string[] }> {
+): Promise<{ findings: Finding[]; warnings: string[] }> {
   const isAffected = ({ name, vars }: DesiredRole): boolean =>
     !isDeepStrictEqual([desired.vars, vars], [before.vars, before.roles.get(name)?.vars ?? {}])
-  if (![...desired.roles.values()].some(isAffected)) return { findings: [], effects: [] }
+  const hasSameNames = isDeepStrictEqual(
+    [desired.groups, desired.users],
+    [before.groups, before.users],
+  )
+  if (hasSameNames && ![...desired.roles.values()].some(isAffected))
+    return { findings: [], warnings: [] }
   const catalog = await loadCatalog(desired, isAffected, flags, context)
   return {
     findings: checkSettings(desired, catalog, before),
-    effects: sideEffects(desired, catalog, before),
+    warnings: [
+      ...doubtfulValues(desired, catalog, before),
+      ...sideEffects(desired, catalog, before),
+    ],
   }
 }

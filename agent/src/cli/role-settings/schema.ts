@@ -74,6 +74,7 @@ function formsOf(setting: Setting): Schema[] {
     const number = { type: type === 'int' ? 'integer' : 'number', minimum: min, maximum: max }
     return [number, { type: 'string', pattern: '^[-+.\\d\\s]+$' }]
   }
+  if (setting.context.format !== undefined) return [{ type: 'string' }]
   if (pattern === undefined) return [{}]
   return [
     { type: 'string', pattern: wholePattern(pattern).source },

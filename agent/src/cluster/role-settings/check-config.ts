@@ -2,10 +2,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { mistakesIn, TEMPLATE } from '../../engine/settings/check-value.ts'
 import { respell } from '../../engine/settings/convert.ts'
-import { findSetting } from '../../engine/settings/declaration.ts'
+import { findSetting, type Setting } from '../../engine/settings/declaration.ts'
+import { doubtsIn } from '../../engine/settings/doubts.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import type { Desired } from '../config/document.ts'
 import { type Catalog, operatorNames } from './catalog.ts'
+import { knownNames } from './known-names.ts'
 
 export interface Finding {
   readonly kind: 'value' | 'name'
@@ -38,6 +40,23 @@ export function checkSettings(desired: Desired, catalog: Catalog, before?: Desir
     const isExempt = inTemplates.has(variable.name) || isDeepStrictEqual(old, variable)
     return isExempt ? wrong : [...wrong, ...unknownName(variable, catalog)]
   })
+}
+
+/**
+ * Warnings of valid values that are probably not meant. With `before`, only the new ones, which
+ * include a name whose group or user the change removes.
+ */
+export function doubtfulValues(desired: Desired, catalog: Catalog, before?: Desired): string[] {
+  const earlier = new Set(before && doubtfulValues(before, catalog))
+  const known = knownNames(desired)
+  const doubts = variablesOf(desired).flatMap((variable) =>
+    wrongValues(variable, desired, catalog).length > 0
+      ? []
+      : readersOf(variable, desired, catalog).flatMap(({ setting }) =>
+          doubtsIn(variable.value, setting, variable.key, known),
+        ),
+  )
+  return [...new Set(doubts)].filter((doubt) => !earlier.has(doubt))
 }
 
 /** The declared side effects of the change from `before`, in the roles that are on in both. */
@@ -73,20 +92,26 @@ function templateWords(value: unknown): string[] {
 }
 
 /** A top-level variable reaches the roles that are on and have no value of their own. */
-function wrongValues(
-  { key, name, value, role }: Variable,
+function readersOf(
+  { name, role }: Variable,
   { roles }: Desired,
   catalog: Catalog,
-): Finding[] {
+): { role: string; setting: Setting; isUnconverted: boolean }[] {
   const readers = [...roles.values()].filter((each) =>
     role === undefined ? !each.isOff && !Object.hasOwn(each.vars, name) : each.name === role,
   )
   return readers.flatMap((reader) => {
     const { settings, isUnconverted = false } = catalog.get(reader.name) ?? {}
     const setting = findSetting(settings, name)
-    if (setting === undefined) return []
+    return setting === undefined ? [] : [{ role: reader.name, setting, isUnconverted }]
+  })
+}
+
+function wrongValues(variable: Variable, desired: Desired, catalog: Catalog): Finding[] {
+  const { key, value } = variable
+  return readersOf(variable, desired, catalog).flatMap(({ role, setting, isUnconverted }) => {
     const mistakes = mistakesIn(isUnconverted ? value : respell(value, setting), setting, key)
-    return mistakes.map((message) => ({ kind: 'value' as const, key, role: reader.name, message }))
+    return mistakes.map((message) => ({ kind: 'value' as const, key, role, message }))
   })
 }
 

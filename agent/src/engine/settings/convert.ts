@@ -2,6 +2,7 @@
 import { isMapping, itemsOf, mistakesIn, numberOf } from './check-value.ts'
 import { findSetting, itemOf, type Setting } from './declaration.ts'
 import { valueText } from './describe.ts'
+import { weeklyHours, weeklyTime } from './weekly.ts'
 
 export const QUANTITY = /^(\d+(?:\.\d+)?) ?([A-Za-z]+)$/
 const TRUE = /^(?:true|yes|on|[yt]|1(?:\.0)?)$/i
@@ -9,6 +10,7 @@ const SECONDS: ReadonlyMap<string, number> = new Map([
   ...Object.entries({ s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 }),
   ...Object.entries({ seconds: 1, minutes: 60, hours: 3600, days: 86_400 }),
 ])
+const FORMATS = { weekly_hours: weeklyHours, weekly_time: weeklyTime }
 const EMPTY: Readonly<Record<string, unknown>> = { str: '', list: [], dict: {} }
 
 /** G, GB, Gi and GiB all mean 1024 M, as in systemd and GlusterFS. */
@@ -22,9 +24,14 @@ function inUnit(count: number, from: string, to: string): number {
   return (count * (SECONDS.get(from) ?? Number.NaN)) / seconds
 }
 
-/** Rewrites durations and sizes into a spelling that the declaration accepts, if there is one. */
+/** Rewrites durations, sizes and weekly times into a spelling that the declaration accepts, if any. */
 export function respell(value: unknown, setting: Setting): unknown {
   if (typeof value !== 'string') return mapMembers(value, setting, respell)
+  const { format } = setting.context
+  if (format !== undefined && setting.type !== 'list') {
+    const spelt = FORMATS[format](value)
+    return spelt !== undefined && mistakesIn(spelt, setting, '').length === 0 ? spelt : value
+  }
   const [, count, from = ''] = QUANTITY.exec(value) ?? []
   if (count === undefined) return value
   const { unit = '', units = {}, suffixes = Object.keys(units) } = setting.context

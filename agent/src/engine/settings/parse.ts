@@ -3,6 +3,10 @@ import * as z from 'zod'
 import { ClusterError } from '../../shared/errors.ts'
 import { readSpecs, type Setting, type Settings, wholePattern } from './declaration.ts'
 
+const NameKind = z.enum(['node_group', 'inventory_group', 'user', 'user_group', 'time_zone'])
+
+export type NameKind = z.infer<typeof NameKind>
+
 const Context = z.object({
   unit: z.string().optional(),
   units: z.record(z.string(), z.number()).optional(),
@@ -12,6 +16,12 @@ const Context = z.object({
   min_items: z.number().optional(),
   max_items: z.number().optional(),
   pattern: z.string().refine(isPattern, 'not a regular expression').optional(),
+  // Ansible leaves `context` to the author, who may have another use for this common word.
+  format: z.enum(['weekly_hours', 'weekly_time']).optional().catch(undefined),
+  refers_to: NameKind.optional(),
+  keys_refer_to: NameKind.optional(),
+  usual_min: z.number().optional(),
+  usual_max: z.number().optional(),
   also: z.array(z.unknown()).optional(),
   strict: z.boolean().optional(),
   takes: z.string().optional(),
