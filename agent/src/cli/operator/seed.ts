@@ -42,7 +42,7 @@ import {
 import { SEED_ACTIONS } from '../common/options.ts'
 import { secretLine } from '../common/password-prompt.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
-import { keysIn } from '../users/user.ts'
+import { keysIn } from '../users/key-file.ts'
 import { newSecret } from './cluster.ts'
 import { revocationDate } from './revocation-date.ts'
 

@@ -2,11 +2,12 @@
 import { UIDS } from '../../cluster/config/users.ts'
 import { isSshKey } from '../../cluster/identity/files/seed-file.ts'
 import { RELEASED } from '../../cluster/services/released.ts'
-import { fileKind, readTextIfThere, realPath } from '../../shared/sys/files.ts'
+import { fileKind, realPath } from '../../shared/sys/files.ts'
+import { timeZones } from '../../shared/sys/time-zones.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
 import { checkEntry } from '../users/entries.ts'
-import { keysIn } from '../users/user.ts'
+import { keysIn } from '../users/key-file.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import { KEYS_CREATED, type Target } from './keys.ts'
 import type { Step } from './steps.ts'
@@ -52,9 +53,7 @@ function askSshKey(isForRoot: boolean, dialog: Dialog): Promise<string> {
 }
 
 function askZone(isNew: boolean, dialog: Dialog): Promise<string> {
-  // Intl has former names, such as Asia/Calcutta, which Debian 13 no longer installs.
-  const listed = readTextIfThere('/usr/share/zoneinfo/zone.tab')?.match(/(?<=\d\t)\w+\/\S+/g)
-  const zones = ['keep', 'UTC', 'Etc/UTC', ...(listed ?? Intl.supportedValuesOf('timeZone'))]
+  const zones = ['keep', ...timeZones()]
   const own = fileKind('/etc/localtime') && realPath('/etc/localtime').split('/zoneinfo/')[1]
   return dialog.answer('timezone', {
     text: "Time zone of the nodes, or keep to leave the machines' own",

@@ -4,9 +4,7 @@ import { hasExpired, type User } from '../../cluster/config/users.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { hashPassword } from '../../engine/template/filters/password.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { readText } from '../../shared/sys/files.ts'
 import { randomFraction } from '../../shared/sys/random.ts'
-import { textLines } from '../../shared/text/encoding.ts'
 import { nowS, operatorFolder } from '../common/operator-keys.ts'
 import { USER_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
@@ -27,6 +25,7 @@ import {
 } from './entries.ts'
 import { importUsers } from './import.ts'
 import { applyWithInvitations } from './invitations.ts'
+import { keysIn } from './key-file.ts'
 import { linkStates } from './link-states.ts'
 
 const flagsOf = (names: string, ...actions: string[]) =>
@@ -200,16 +199,4 @@ async function entryOf(
     fields.invitation = undefined
   }
   return fields
-}
-
-export function keysIn(file: string): string[] {
-  const text = readText(file)
-  if (text.includes('PRIVATE KEY')) {
-    throw new ClusterError('USAGE', `${file} is a private key`, {
-      hint: `name the public one: ${file}.pub`,
-    })
-  }
-  return textLines(text)
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'))
 }
