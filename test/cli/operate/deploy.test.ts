@@ -167,6 +167,63 @@ test('config edit applies the draft, and keeps one that is refused', async () =>
   assert.equal(readFileSync(draft, 'utf8'), 'vars: {a: 1}\nrole: {}\n')
 })
 
+/** With an answer, there is a terminal. */
+async function applyFile(
+  text: string,
+  flags = '',
+  answer?: string,
+): Promise<Called & { asked: number }> {
+  write('next.yml', text)
+  let asked = 0
+  const ask = (): Promise<string> => {
+    asked += 1
+    return Promise.resolve(answer ?? '')
+  }
+  const words = `config apply HOME/next.yml ${WITH} --socket ${agent.socket} ${flags}`
+  const called = await callCli(words.trim().replaceAll('HOME', home).split(' '), {
+    environment: (name) => (name === 'HOME' ? home : undefined),
+    ...(answer !== undefined && { ask }),
+  })
+  return { ...called, asked }
+}
+
+for (const [how, flags, answer, questions] of [
+  ['without a terminal', '', undefined, 0],
+  ['with --force', '--force', 'no', 0],
+  ['after a yes', '', 'y', 1],
+] as const) {
+  test(`an empty file removes all users with a warning ${how}`, async () => {
+    assert.equal((await applyFile('users: {ada: {}, bob: {}}\n')).stderr, '')
+    await active(1)
+    const { exitCode, stderr, asked } = await applyFile('', flags, answer)
+    assert.deepEqual([exitCode, asked], [0, questions])
+    assert.match(stderr, /^warning: .* is empty: it removes all 2 users/)
+    assert.equal(parseDesired(await active(2), 'active').users, undefined)
+  })
+}
+
+test('a file without users changes nothing on a terminal unless that is confirmed', async () => {
+  await applyFile('users: {ada: {}, bob: {}}\n')
+  await active(1)
+  for (const text of ['', '# nothing\n', '{}\n', 'vars: {a: 1}\nusers:\n']) {
+    const { error, stderr } = await applyFile(text, '', '')
+    assert.match(String(error), /not confirmed/)
+    assert.match(stderr, /removes all 2 users/)
+    const checked = await applyFile(text, '--check', '')
+    assert.deepEqual([checked.exitCode, checked.asked, checked.stderr], [0, 0, stderr])
+  }
+  assert.match((await call(there('config unset users --check'))).stderr, /removes all 2 users/)
+  const one = await applyFile('users: {ada: {}}\n', '', '')
+  assert.deepEqual([one.exitCode, one.asked, one.stderr], [0, 0, ''])
+  assert.match(await active(2), /ada/)
+})
+
+test('an empty file that is signed without the cluster gives a warning', async () => {
+  write('empty.yml', '')
+  const { stderr } = await call(`config apply HOME/empty.yml --replaces 0 ${WITH}`)
+  assert.match(stderr, /^warning: .* removes every user/)
+})
+
 test('the only member cannot be removed, and upgrade and join refuse what is no package', async () => {
   const socket = `--socket ${agent.socket}`
   const [{ id }] = (await agent.ask({ ask: 'status' })) as [{ id: string }]

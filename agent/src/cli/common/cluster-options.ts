@@ -118,7 +118,7 @@ export const CLUSTER_OPTIONS = {
     ['--groups <names>', 'add: further groups, a,b; replaces those of an existing user'],
     ['--comment <text>', 'add: the full name'],
     ['--shell <path>', 'add: the login shell (/bin/bash)'],
-    ['--ssh-key <file>', 'add: file with the public SSH keys, one a line'],
+    ['--ssh-key <file>', 'add: file with the public SSH keys, of OpenSSH or PuTTY'],
     ['--ask-user-password', 'add: ask for a password for the user'],
     ['--user-password-file <file>', 'add: file with a password for the user'],
     ['--email <address>', 'add: the address by which a class list finds this account'],
@@ -174,7 +174,8 @@ export const CLUSTER_OPTIONS = {
   runs: FOLLOWING,
   logs: [['-D, --diff', 'show every event of every node, with the differences'], ...FOLLOWING],
   config: [
-    ...SIGNING,
+    ...WHOSE,
+    ['--force', 'overwrite existing files; apply, edit: remove all users without asking'],
     ['--replaces <version>', 'apply: the active version, if no local agent is running'],
     ['--json', 'show, settings, history: print JSON'],
     ['-C, --check', 'apply, set, unset, edit, revert: show the difference only'],

@@ -27,6 +27,7 @@ import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts
 import { refuseWrongSettings, warnOfSettings } from '../role-settings/check.ts'
 import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
+import { confirmWipe, warnOfWipe } from './wipe.ts'
 
 export interface ConfigFlags extends OperatingFlags, WaitFlags {
   readonly json?: boolean
@@ -74,6 +75,7 @@ export async function applyConfig(
       : document
   await refuseLosses(text, view, flags, context)
   await refuseWrongSettings(text, view, flags, context)
+  if (warnOfWipe(text, view)) await confirmWipe(flags, context)
   const act = flags.check === true ? checkDocument : applyDocument
   return act({ signed, document: text, name: file }, view, flags, context)
 }
@@ -225,6 +227,7 @@ async function writeSigned(
     `to create the next version, use --replaces ${version}`,
   )
   await warnOfSettings(document, context)
+  warnOfWipe(document, undefined)
   const config = await sign(document, version, flags, context)
   putPrivate(file, Buffer.from(signedText(config, document)))
   context.write(

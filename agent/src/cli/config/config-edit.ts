@@ -28,6 +28,7 @@ import {
 } from './config-apply.ts'
 import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
+import { confirmWipe, warnOfWipe } from './wipe.ts'
 
 const SOURCE = 'the configuration'
 
@@ -86,7 +87,8 @@ export async function editConfig(flags: ConfigFlags, context: CommandContext): P
       return 0
     }
     parseDesired(document, draft)
-    const exitCode = await changeConfig({ document, name: 'edited' }, view, flags, context)
+    const change = { document, name: 'edited', isFile: true }
+    const exitCode = await changeConfig(change, view, flags, context)
     isKept = flags.check === true
     return exitCode
   } finally {
@@ -100,10 +102,14 @@ export async function editConfig(flags: ConfigFlags, context: CommandContext): P
 /**
  * Shows the difference, applies it, and by default waits. `view`: what the change is based on.
  * `role`: the only one that is waited for. `isEarlier`: the document was active before, so its
- * users are the people of that time.
+ * users are the people of that time. `isFile`: it was written as a whole, and may be cut short.
  */
 export async function changeConfig(
-  given: NewDocument & { readonly role?: string | undefined; readonly isEarlier?: boolean },
+  given: NewDocument & {
+    readonly role?: string | undefined
+    readonly isEarlier?: boolean
+    readonly isFile?: boolean
+  },
   view: ConfigView,
   flags: ConfigFlags,
   context: CommandContext,
@@ -120,6 +126,7 @@ export async function changeConfig(
   const change = { ...given, document }
   await refuseLosses(document, now, flags, context)
   if (given.isEarlier !== true) await refuseWrongSettings(document, now, flags, context)
+  if (warnOfWipe(document, now) && given.isFile === true) await confirmWipe(flags, context)
   const inForce = now.documents.at(-1)
   if (flags.check === true) return checkDocument(change, now, flags, context)
   const { timeout: _, ...rest } = flags
