@@ -32,7 +32,7 @@ const JOIN: readonly Option[] = [
 
 const DEPLOY: readonly Option[] = [
   CHECK,
-  ['-e, --extra-vars <pair>', 'set a variable of the role, NAME=VALUE; may be repeated'],
+  ['-e, --extra-vars <pair>', 'variables of the role: NAME=VALUE, JSON or @FILE; may be repeated'],
   ['--group <name>', 'run the role only on this group'],
   ['--name <name>', 'the name of the role (that of role.yml, or of the folder)'],
   ['--force', 'sign and upload a new version although the files are unchanged'],

@@ -17,6 +17,12 @@ export function withWarnings<T>(report: (line: string) => void, work: () => T): 
   return sinks.run(once, work)
 }
 
+/** Runs `work` and rewrites each of its warnings. */
+export function mapWarnings<T>(rewrite: (line: string) => string, work: () => T): T {
+  const outer = sinks.getStore()
+  return sinks.run((line) => outer?.(rewrite(line)), work)
+}
+
 export function warn(message: string, where?: Where): void {
   sinks.getStore()?.(where === undefined ? message : `${formatWhere(where)}: ${message}`)
 }

@@ -82,15 +82,47 @@ test('--check predicts nothing for a role that reads a variable of the agent, an
 })
 
 test('a role that members cannot run is refused at its own file, before any password', async () => {
-  write('bad/tasks/main.yml', `${TASK}  run_once: true\n`)
+  write('bad/tasks/main.yml', '- name: Greet\n  command: wall hello\n  run_once: true\n')
   const { error, stderr, asked } = await call(there('deploy HOME/bad'))
   assert.ok(error instanceof ClusterError && error.exitCode === 65)
   assert.ok(stderr.includes(`${at('bad/tasks/main.yml')}:3`), stderr)
   assert.deepEqual([asked, await active(0)], [[], ''])
 })
 
+test('a module that members may not reach gives one warning, at its own file', async () => {
+  write('web/tasks/main.yml', '- {include_tasks: other.yml, when: is_arch}\n')
+  write('web/tasks/other.yml', '- pacman: {name: a}\n')
+  const { exitCode, stderr } = await call(there(`deploy HOME/web ${WITH}`))
+  assert.equal(exitCode, 0)
+  assert.match(stderr, /^warning: .* a host that reaches it will fail\n$/)
+  assert.ok(stderr.includes(`${at('web/tasks/other.yml')}:1`), stderr)
+})
+
+test('-e takes JSON, YAML and files as run does, and later ones win', async () => {
+  write('web/tasks/main.yml', TASK)
+  write('vars.yml', 'port: 1\ntag: "8"\ntext: |\n  a\n  {{ b }}\nodd: "\\u2028"\n')
+  const given = ['@HOME/vars.yml', '{"port":2,"map":{"a":[null]}}', '{on_top: yes}', 'line=a b=c']
+  const words = [...there(`deploy HOME/web ${WITH}`).split(' '), ...given.flatMap((e) => ['-e', e])]
+  const { error, stderr } = await callCli(
+    words.map((word) => word.replace('HOME', home)),
+    { environment: (name) => (name === 'HOME' ? home : undefined) },
+  )
+  assert.equal(error, undefined)
+  assert.match(stderr, /^warning: -e sets only line/)
+  assert.deepEqual(parseDesired(await active(1), 'active').roles.get('web')?.vars, {
+    port: 2,
+    tag: '8',
+    text: 'a\n{{ b }}\n',
+    odd: '\u2028',
+    map: { a: [null] },
+    on_top: true,
+    line: 'a b=c',
+  })
+})
+
 test('mistakes in the words of deploy and config change nothing', async () => {
   write('users/tasks/main.yml', TASK)
+  write('vault.yml', '$ANSIBLE_VAULT;1.1;AES256\n00\n')
   write('web/tasks/main.yml', TASK)
   for (const [words, message] of [
     ['deploy', /needs the folder/],
@@ -98,6 +130,8 @@ test('mistakes in the words of deploy and config change nothing', async () => {
     ['deploy HOME/users', /built in/],
     ['deploy HOME/web --name Web', /cannot be the name/],
     ['deploy HOME/web -e port', /not NAME=VALUE/],
+    ['deploy HOME/web -e @HOME/vault.yml', /has a vault/],
+    ['deploy HOME/web -e {"ansible_user":1}', /cannot be set here/],
     ['deploy HOME/web --group nobody', /nobody/],
     ['config set vars.a', /takes KEY VALUE/],
     ['config set vars..a 1', /is not a key/],

@@ -31,8 +31,38 @@
 - { play: "vars_files: [⟦../x.yml]", said: "outside of the folder" }
 - { task: "debug: { msg: x }", files: { vars/x.yml: "⟦$ANSIBLE_VAULT;1.1;AES256\n00\n" }, said: "no password for a vault" }
 - { task: "⟦copyy: { src: x }", said: "copyy" }
-- { task: "debug: { msg: x }", files: { tasks/x.yml: "- name: X\n  debug: { msg: x }\n  ⟦run_once: true\n" }, said: "run_once is not allowed" }
+- { task: "debug: { msg: x }", files: { tasks/x.yml: "- name: X\n  command: ls\n  ⟦run_once: true\n" }, said: "run_once is not allowed" }
+- { task: "debug: { msg: x }\n⟦delegate_to: other", said: "delegate_to is not allowed" }
+- { task: "copy: { content: x, dest: /x }\n⟦delegate_to: localhost", said: "delegate_to is not allowed" }
+- { task: "set_fact: { a: \"{{ 99 | random }}\" }\n⟦run_once: true", said: "run_once is not allowed" }
+- { task: "set_fact: { a: 1 }\ndelegate_to: localhost\n⟦delegate_facts: true", said: "delegate_facts is not allowed" }
+- { task: "stat: { path: /etc/key }\n⟦delegate_to: localhost", said: "delegate_to is not allowed" }
+- { task: "stat: { path: /etc/key }\n⟦run_once: true", said: "run_once is not allowed" }
+- { task: "⟦local_action: stat path={{ playbook_dir }}/../key", said: "local_action is not allowed" }
+- { task: "⟦local_action: wait_for port=80", said: "local_action is not allowed" }
+- { task: "block: [debug: { msg: x }]\nalways: [command: ls]\n⟦run_once: true", said: "run_once is not allowed" }
+- { task: "import_tasks: x.yml\n⟦run_once: true", files: { x.yml: "- debug: { msg: x }\n- command: ls\n" }, said: "run_once is not allowed" }
+- { task: "include_tasks: \"{{ name }}\"\n⟦run_once: true", said: "run_once is not allowed" }
+- { task: "include_tasks: x.yml", files: { x.yml: "- name: a\n  name: b\n  command: ls\n  ⟦run_once: true\n" }, said: "run_once is not allowed" }
+- { play: "⟦run_once: true", said: "run_once is not allowed" }
+- { task: "⟦community.general.seport: { ports: 22 }", said: "no module or keyword" }
+- { task: "import_tasks: x.yml", files: { x.yml: "- ⟦pacman: { name: a }\n" }, said: "no module or keyword" }
+- { task: "⟦copyy: { src: x }\nwhen: a", said: "copyy" }
 # All of these can be.
+- { task: "community.general.seport: { ports: 22 }\nwhen: a" }
+- { task: "import_tasks: x.yml\nwhen: a", files: { x.yml: "- pacman: { name: a }\n" } }
+- { task: "include_tasks: \"{{ family }}.yml\"", files: { Arch.yml: "- pacman: { name: a }\n- debug: { msg: x }\n" } }
+- { task: "pacman: { name: \"{{ item }}\" }\nloop: \"{{ names }}\"" }
+- { task: "block: [pacman: { name: a }]\nrescue: [debug: { msg: x }]" }
+- { task: "block: [{ meta: end_host, when: a }, pacman: { name: a }]" }
+- { task: "debug: { msg: \"{{ a | community.general.jc }}\" }\nwhen: a" }
+- { task: "assert: { that: 1 < 2 }\nrun_once: true\ndelegate_to: localhost" }
+- { task: "import_tasks: { file: x.yml }\nrun_once: true\ndelegate_to: 127.0.0.1", files: { x.yml: "- block: [fail: { msg: x }]\n" } }
+- { task: "set_fact: { a: 1 }\nrun_once: true" }
+- { task: "set_fact: { a: \"{{ b }}\" }\ndelegate_to: localhost" }
+- { task: "local_action: stat path={{ playbook_dir }}/key\nrun_once: true" }
+- { task: "local_action: { module: ansible.builtin.wait_for, host: \"{{ ansible_host }}\", port: 22 }" }
+- { task: "command: ls\nrun_once: false\ndelegate_to: \"{{ inventory_hostname }}\"", play: "any_errors_fatal: false" }
 - { task: "debug: { msg: \"{{ hostvars[inventory_hostname].ansible_hostname }}\" }" }
 - { task: "debug: { msg: \"{{ hostvars[groups['all'] | first].cluster_os_labels }}\" }" }
 - { task: "debug: { msg: \"{{ groups['all'] | map('extract', hostvars, 'ansible_host') | list }}\" }" }

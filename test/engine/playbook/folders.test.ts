@@ -206,12 +206,12 @@ test('by hand a name with a value of a host may lie anywhere, but only the autho
 
 const run = (task: object) => runLocal({ isMember: true, plays: [{ tasks: [task] }] })
 
-test('a member has no path tests, and refuses a missing module at load', async () => {
+test('a member has no path tests, and refuses a misspelt module at load', async () => {
   assert.match(
     (await run({ debug: { msg: "{{ '/' is exists }}" } })).rows[0]?.msg ?? '',
     /cannot look/,
   )
-  assert.equal((await run({ zypper: {}, when: false })).exitCode, 65)
+  assert.equal((await run({ cpy: {}, when: false })).exitCode, 65)
 })
 
 test.run()

@@ -22,7 +22,7 @@ export interface LocalTrial {
   /** The text of an ansible.cfg that the run reads. */
   readonly settings?: string
   readonly output?: 'text' | 'json' | 'jsonl' | 'junit'
-  /** Runs the first play as a cluster member does: strict, and confined to the folder. */
+  /** Runs the first play as a cluster member does: confined to the folder. */
   readonly isMember?: boolean
   /** Called with the folder of the playbook before the run. */
   readonly prepare?: (folder: string) => void

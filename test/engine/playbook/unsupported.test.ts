@@ -93,4 +93,16 @@ test('a play with empty hosts is refused', async () => {
   }
 })
 
+test('a member skips a missing module behind a false condition, and fails if it reaches it', async () => {
+  const pacman = { pacman: { name: 'a' } }
+  const local = { assert: { that: 'true' }, run_once: true, delegate_to: 'localhost' }
+  const stat = { local_action: 'stat path={{ playbook_dir }}/play.yml', register: 'found' }
+  const tasks = [{ ...pacman, when: false }, local, stat, { assert: { that: 'found.stat.exists' } }]
+  const skipped = await runLocal({ isMember: true, plays: [{ tasks }] })
+  assert.equal(skipped.exitCode, 0, skipped.stdout + skipped.stderr)
+  const reached = await runLocal({ isMember: true, plays: [{ tasks: [pacman] }] })
+  assert.equal(reached.exitCode, 2)
+  assert.match(reached.stdout, /no module or keyword pacman/)
+})
+
 test.run()

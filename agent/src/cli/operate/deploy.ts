@@ -18,6 +18,7 @@ import { formatDiff } from '../../engine/output/text.ts'
 import { ClusterError, isPosition, type Position } from '../../shared/errors.ts'
 import { type TreeFile, writeTree } from '../../shared/sys/directory-tree.ts'
 import { withPrivateFolder, writeAtomic } from '../../shared/sys/files.ts'
+import { mapWarnings } from '../../shared/warnings.ts'
 import { fetchBundle } from '../common/bundle-fetch.ts'
 import { nowS, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { pushBundle } from '../config/bundle-push.ts'
@@ -25,11 +26,17 @@ import { activeConfig, type ConfigFlags, differenceTo } from '../config/config-a
 import { changeConfig, withSetting } from '../config/config-edit.ts'
 import { waitLimitMs } from '../node/services.ts'
 import { findingText } from '../tools/lint.ts'
+import { deployVars } from './deploy-vars.ts'
 import { type RoleSource, readRoleSource } from './role-folder.ts'
 
 export interface DeployFlags extends ConfigFlags {
   readonly name?: string
   readonly group?: string
+}
+
+interface Choices {
+  readonly group: string | undefined
+  readonly vars: readonly (readonly [name: string, value: string])[]
 }
 
 const FIRST_VERSION = '1.0.0'
@@ -49,6 +56,8 @@ export async function deployCommand(
   waitLimitMs({ ...flags, wait: flags.wait !== false })
   const source = readRoleSource(folder, flags.name)
   const { name } = source
+  // Read once, as a file may be a pipe.
+  const choices = { group: flags.group, vars: (flags.extraVars ?? []).flatMap(deployVars) }
   return withPrivateFolder(async (work) => {
     pack(source, source.version ?? FIRST_VERSION, join(work, 'checked'), context)
     const view = await activeConfig(flags, context)
@@ -62,14 +71,17 @@ export async function deployCommand(
     const before = running === undefined ? 'new' : `was ${running.role.version}`
     context.write(`${name} ${version}: ${isSame ? 'the files are unchanged' : before}\n`)
     context.write(filesDiff(running?.files ?? [], source.files(version), context))
-    const draft = configured(textOf(view), name, said?.bundle ?? '0'.repeat(64), flags)
+    const draft = configured(textOf(view), name, said?.bundle ?? '0'.repeat(64), choices)
     if (flags.check === true) {
       const shown = draft.replace('0'.repeat(64), '(the checksum of the new files)')
       context.write(differenceTo(view.documents.at(-1), shown, name, context))
-      return predict(readBundle(bytes), staged, draft, flags, context)
+      return mapWarnings(
+        (line) => withOrigins(line, source, staged),
+        () => predict(readBundle(bytes), staged, draft, flags, context),
+      )
     }
     const digest = isSame ? running.digest : await upload(bytes, work, view, flags, context)
-    const document = configured(textOf(view), name, digest, flags)
+    const document = configured(textOf(view), name, digest, choices)
     return changeConfig({ document, name, role: name }, view, flags, context)
   }, 'disk')
 }
@@ -84,10 +96,13 @@ function refuseBuiltIn(name: string, said: DesiredRole | undefined, flags: Deplo
   })
 }
 
+/** Replaces the paths below the staged folder by those of the user's files. */
+const withOrigins = (text: string, { origins }: RoleSource, staged: string): string =>
+  origins.reduce((all, [below, from]) => all.replaceAll(join(staged, below), from), text)
+
 /** The unsigned bundle. With `context` it is checked too, and errors point into the user's files. */
 function pack(source: RoleSource, version: string, to: string, context?: CommandContext): Buffer {
-  const original = (text: string): string =>
-    source.origins.reduce((all, [below, from]) => all.replaceAll(join(to, below), from), text)
+  const original = (text: string): string => withOrigins(text, source, to)
   const placed = (at: Position): Position => ({ ...at, file: original(at.file) })
   writeTree(to, source.files(version))
   try {
@@ -95,7 +110,7 @@ function pack(source: RoleSource, version: string, to: string, context?: Command
     if (context === undefined || source.isData) return bytes
     const { role } = readBundle(bytes)
     const playbooks = [role.playbook, role.service?.remove].filter((path) => path !== undefined)
-    const findings = lintRole(to, ...playbooks)
+    const findings = mapWarnings(original, () => lintRole(to, ...playbooks))
     if (findings.length === 0) return bytes
     for (const finding of findings) {
       const at = finding.at && placed(finding.at)
@@ -158,7 +173,7 @@ function filesDiff(
 }
 
 /** The configuration with the role on, this bundle, and what the flags set. */
-function configured(text: string, name: string, digest: string, flags: DeployFlags): string {
+function configured(text: string, name: string, digest: string, flags: Choices): string {
   const said = parseDesired(text, SOURCE).roles.get(name)
   const path = ['roles', name]
   const start = said === undefined && !/^roles:/m.test(text) && !/^\s*\{/m.test(text)
@@ -168,15 +183,8 @@ function configured(text: string, name: string, digest: string, flags: DeployFla
   if (said?.bundle === digest) document = text
   if (said?.isOff === true) document = withoutKey(document, [...path, 'state'])
   if (flags.group !== undefined) document = withSetting(document, [...path, 'group'], flags.group)
-  for (const pair of flags.extraVars ?? []) {
-    const [, key, value = ''] = /^(\w+)=(.*)$/s.exec(pair) ?? []
-    if (key === undefined) {
-      throw new ClusterError('USAGE', `-e ${pair} is not NAME=VALUE`, {
-        hint: 'repeat -e for each variable',
-      })
-    }
+  for (const [key, value] of flags.vars)
     document = withSetting(document, [...path, 'vars', key], value)
-  }
   parseDesired(document, SOURCE)
   return document
 }
@@ -227,6 +235,6 @@ async function predict(
   const limit = said?.group === undefined ? {} : { limit: groupName(said.group) }
   const extraVars = [JSON.stringify({ ...vars, ...said?.vars })]
   const { timeout: _, ...own } = flags
-  const run = { inventory: ['cluster'], operator: true, diff: true, strict: true, extraVars }
+  const run = { inventory: ['cluster'], operator: true, diff: true, extraVars }
   return runCommand([join(folder, role.playbook)], { ...own, ...run, ...limit }, context)
 }

@@ -182,7 +182,7 @@ function readTime(node: YamlNode, name: string): number {
 }
 
 /** Strings may contain templates: operators are trusted like playbook authors. */
-function readVars(node: YamlNode, what: string): Record<string, Plain> {
+export function readVars(node: YamlNode, what: string): Record<string, Plain> {
   const entries = entriesOf(node, what).map(({ key, value }): [string, Plain] => {
     if (!/^[A-Za-z_]\w*$/.test(key.text) || typeof key.value !== 'string') {
       throw bad(

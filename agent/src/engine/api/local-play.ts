@@ -1,14 +1,13 @@
 // Runs one play on this machine for a program, which receives the run's events. Nobody is asked
-// anything, loading is strict, and nothing is printed.
+// anything, and nothing is printed.
 
 import { type Inventory, LIVE } from '../inventory/inventory.ts'
 import type { Journal } from '../journal/journal.ts'
 import { loadPlaybook } from '../playbook/load.ts'
 import type { RunEvent } from '../run/events/events.ts'
-import { warnOfIncludes } from '../run/includes/static-includes.ts'
 import type { CommandContext } from './context.ts'
 import { checkPatterns, type RunFlags, runLoaded } from './run.ts'
-import { inventoryOf, keyringOf, runOptions, sourceOptionsOf } from './run-flags.ts'
+import { inventoryOf, keyringOf, memberSourceOptions, runOptions } from './run-flags.ts'
 
 export interface LocalPlay {
   readonly playbook: string
@@ -41,8 +40,7 @@ export async function runLocalPlay(request: LocalPlay, caller: CommandContext): 
   const context = { ...caller, stateFolder, readMembers: request.readInventory }
   const flags = flagsOf(request)
   const keyring = await keyringOf(flags, context)
-  const whole = loadPlaybook(file, sourceOptionsOf(flags, keyring))
-  warnOfIncludes(whole)
+  const whole = loadPlaybook(file, memberSourceOptions(keyring, flags))
   const playbook = { ...whole, plays: whole.plays.filter(({ index }) => index === play) }
   // The play's pattern may name other hosts that are absent; they do not concern this one.
   const inventory: Inventory = {

@@ -205,6 +205,15 @@ export function sourceOptionsOf(flags: Flags, keyring: Keyring, isByHand = false
   }
 }
 
+/** On a member, as by hand, what this engine lacks fails only a task that is reached. */
+export const memberSourceOptions = (
+  keyring: Keyring,
+  flags: Flags = { verbosity: 0 },
+): SourceOptions => ({
+  ...sourceOptionsOf(flags, keyring),
+  isLenient: true,
+})
+
 /** Settings that are the defaults of play keywords. */
 function playDefaultsOf(flags: Flags): Map<string, Placed> {
   const at = { file: flags.configFile ?? 'settings', line: 1, column: 1 }

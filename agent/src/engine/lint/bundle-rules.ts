@@ -3,6 +3,7 @@
 import { dirname, relative, resolve } from 'node:path'
 import type { Position } from '../../shared/errors.ts'
 import type { MappingNode, ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
+import { isHarmless, type Trees } from './bundle-harmless.ts'
 import {
   type ActionView,
   entryOf,
@@ -60,7 +61,7 @@ const FILES: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** `home`: the folder of the role. */
-export function taskProblems(root: YamlNode, home: string): Problem[] {
+export function taskProblems(root: YamlNode, home: string, trees: Trees): Problem[] {
   const isPlays = isPlaybook(root)
   const tasks = isPlays ? tasksOfPlays(root) : root.kind === 'sequence' ? tasksOf(root, false) : []
   const plays = isPlays ? playsOf(root) : []
@@ -73,7 +74,7 @@ export function taskProblems(root: YamlNode, home: string): Problem[] {
       .map(({ value }) => value),
   ])
   return [
-    ...nodes.flatMap(keywordProblems),
+    ...nodes.flatMap((node) => keywordProblems(node, trees)),
     ...tasks.flatMap(actionProblems),
     ...[...names, ...tasks.flatMap(fileNames)].flatMap((node) => outsideProblem(node, home)),
   ]
@@ -83,10 +84,10 @@ function isMapping(node: YamlNode): node is MappingNode {
   return node.kind === 'mapping'
 }
 
-function keywordProblems({ entries }: MappingNode): Problem[] {
-  return entries.flatMap(({ key: { text, at } }) => {
+function keywordProblems(node: MappingNode, trees: Trees): Problem[] {
+  return node.entries.flatMap(({ key: { text, at } }) => {
     const hint = Object.hasOwn(KEYWORDS, text) ? KEYWORDS[text] : undefined
-    if (hint === undefined) return []
+    if (hint === undefined || isHarmless(text, node, trees)) return []
     return [{ at, hint, message: `${text} is not allowed: each member runs only its own tasks` }]
   })
 }

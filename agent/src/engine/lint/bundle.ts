@@ -3,28 +3,37 @@
 // cluster's configuration.
 
 import { join, relative, resolve } from 'node:path'
-import { ClusterError, formatWhere, type Position } from '../../shared/errors.ts'
+import { ClusterError, formatWhere, isPosition, type Position } from '../../shared/errors.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
 import { decodeText } from '../../shared/text/encoding.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
-import { loadPlaybook } from '../playbook/load.ts'
 import { isVault } from '../vault/envelope.ts'
 import { codeInText, codeInTree, codeProblems, namesMadeIn } from './bundle-expressions.ts'
+import { certainGaps } from './bundle-gaps.ts'
 import { type Problem, taskProblems } from './bundle-rules.ts'
 import { compareFindings, type Finding } from './finding.ts'
 import { lint } from './lint.ts'
 import { MISTAKE } from './rules.ts'
 
-/** `playbooks`: their paths below the folder. None of what it finds can be passed over. */
+/**
+ * `playbooks`: their paths below the folder. None of what it finds can be passed over. What only some
+ * members may reach gives a warning.
+ */
 export function lintRole(folder: string, ...playbooks: readonly string[]): Finding[] {
   const home = resolve(folder)
-  const sources = { extraVars: new Map(), rolesPath: [], onRead: refuseOutside(home) }
+  const sources = {
+    extraVars: new Map(),
+    rolesPath: [],
+    isLenient: true,
+    onRead: refuseOutside(home),
+  }
   const files = filesBelow(home).map((file) => ({ file, text: readFile(file) }))
   const sealed = files.filter(({ text }) => isVault(text)).map(({ file }) => sealedFile(file))
   const open = files.filter(({ text }) => !isVault(text))
   const trees = open.flatMap(({ file, text }) => treeOf(file, text))
   const made = new Set(trees.flatMap(namesMadeIn))
+  const byFile = new Map(trees.map((tree) => [tree.at.file, tree]))
   const code = [
     ...trees.flatMap(codeInTree),
     ...open
@@ -35,7 +44,7 @@ export function lintRole(folder: string, ...playbooks: readonly string[]): Findi
   ]
   const problems = [
     ...sealed,
-    ...trees.flatMap((tree) => taskProblems(tree, home)),
+    ...trees.flatMap((tree) => taskProblems(tree, home, byFile)),
     ...code.flatMap((each) => codeProblems(each, made)),
   ]
   const own = problems.map(({ message, hint, at }): Finding => {
@@ -45,9 +54,13 @@ export function lintRole(folder: string, ...playbooks: readonly string[]): Findi
   const places = new Set(own.map(({ at }) => placeOf(at)))
   const mistakes = findings.filter(({ rule, at }) => rule === MISTAKE && !places.has(placeOf(at)))
   const all = [...own, ...mistakes].toSorted(compareFindings)
-  // What is no playbook to lint still has to be one.
-  if (all.length === 0) for (const path of playbooks) loadPlaybook(join(home, path), sources)
-  return all
+  if (all.length > 0) return all
+  // This also refuses a playbook that lint did not take for one.
+  const gaps = playbooks.flatMap((path) => certainGaps(join(home, path), sources))
+  return gaps.map(({ message, hint, code: errorCode, where }): Finding => {
+    const at = where !== undefined && isPosition(where) ? where : undefined
+    return { rule: MISTAKE, severity: 'error', message, hint, code: errorCode, at }
+  })
 }
 
 const placeOf = (at: Position | undefined): string => (at === undefined ? '' : formatWhere(at))
@@ -63,7 +76,7 @@ function filesBelow(folder: string): string[] {
 function treeOf(file: string, content: Buffer): YamlNode[] {
   if (!/\.ya?ml$/.test(file)) return []
   try {
-    return parseYaml(decodeText(content, file), file)
+    return parseYaml(decodeText(content, file), file, undefined, 'warn')
   } catch (error) {
     // Reported with the other load errors.
     if (error instanceof ClusterError) return []

@@ -86,11 +86,11 @@ class Work {
   }
 
   parse(file: string): YamlNode | undefined {
-    const { keyring } = this.#options.sources
+    const { keyring, isLenient } = this.#options.sources
     const text = readText(file)
     if (isVault(Buffer.from(text)) && (keyring?.passwords.length ?? 0) === 0) return undefined
     try {
-      return parseYaml(text, file, keyring)[0]
+      return parseYaml(text, file, keyring, isLenient === true ? 'warn' : 'error')[0]
     } catch (error) {
       this.#mistake(error)
       return undefined

@@ -354,6 +354,7 @@ function compileTask(
     around: INCLUDES.includes(node.action.value) ? inherited : undefined,
   }
   checkMissing(task, errors[0])
-  for (const gap of templateGaps(task)) admit(gap)
+  const [error] = [...errors, ...templateGaps(task).map(admit)]
+  if (error !== undefined) sources.options.onGap?.(task, error)
   return task
 }

@@ -16,7 +16,7 @@ import { Keyring } from '../vault/keyring.ts'
 import type { PlannedFiles } from './files/check-mode-files.ts'
 import { type AuthorFiles, DISK } from './files/source-files.ts'
 import { varsOf } from './inherit.ts'
-import type { Inherited, ItemNode, KeywordValues, Placed, StaticLayer } from './model.ts'
+import type { Inherited, ItemNode, KeywordValues, Placed, StaticLayer, Task } from './model.ts'
 import { parseTasks } from './parse.ts'
 import { hasTemplatedTags, renderStatic, staticLayers, withRenderedTags } from './static-vars.ts'
 
@@ -30,6 +30,8 @@ export interface SourceOptions {
   readonly isGatheringImplicit?: boolean
   /** What Ansible accepts and this engine lacks is a warning at load, and an error when reached. */
   readonly isLenient?: boolean
+  /** Called for each task that a lenient load has warned of, with the error if it is reached. */
+  readonly onGap?: (task: Task, error: ClusterError) => void
   /** Not a cluster member's run: templates and file names may reach the whole controller. */
   readonly isByHand?: boolean
   /** Keywords that the settings give to every play that does not set them. */

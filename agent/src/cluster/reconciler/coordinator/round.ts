@@ -3,7 +3,7 @@
 // member answers quickly. It holds no state that the next coordinator would need.
 
 import type { CommandContext } from '../../../engine/api/context.ts'
-import { keyringOf, runOptions, sourceOptionsOf } from '../../../engine/api/run-flags.ts'
+import { keyringOf, memberSourceOptions, runOptions } from '../../../engine/api/run-flags.ts'
 import { hostsOf, LIVE, loadInventory } from '../../../engine/inventory/inventory.ts'
 import { loadPlaybook } from '../../../engine/playbook/load.ts'
 import { type Stage, stagesOf } from '../../../engine/run/play-hosts.ts'
@@ -178,7 +178,7 @@ async function stagesFor(
   onMissing: (name: string) => void = () => undefined,
 ): Promise<readonly Stage[]> {
   const keyring = await keyringOf({ verbosity: 0 }, context)
-  const playbook = loadPlaybook(work.playbook, sourceOptionsOf({ verbosity: 0 }, keyring))
+  const playbook = loadPlaybook(work.playbook, memberSourceOptions(keyring))
   if (hasReceipts(work) && playbook.plays.length > 1) {
     throw new ClusterError('USAGE', 'a role with receipts can have only one play', {
       hint: 'join the plays, or remove receipts from role.yml',

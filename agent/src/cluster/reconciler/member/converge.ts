@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import type { CommandContext } from '../../../engine/api/context.ts'
 import { type LocalPlay, runLocalPlay } from '../../../engine/api/local-play.ts'
-import { sourceOptionsOf } from '../../../engine/api/run-flags.ts'
+import { memberSourceOptions } from '../../../engine/api/run-flags.ts'
 import type { Draft } from '../../../engine/inventory/builder.ts'
 import { LIVE } from '../../../engine/inventory/inventory.ts'
 import { digestOf, type Journal } from '../../../engine/journal/journal.ts'
@@ -58,7 +58,7 @@ const WATCH = '/usr/lib/cluster-os/watch'
 const WATCH_LIMIT_MS = 30_000
 
 export const playsOf = ({ playbook }: RoleSpec) =>
-  loadPlaybook(playbook, sourceOptionsOf({ verbosity: 0 }, new Keyring())).plays
+  loadPlaybook(playbook, memberSourceOptions(new Keyring())).plays
 
 /** The configuration's variables override those of playbooks, as with -e. */
 export function extraVarsOfWork({ vars, secrecy }: RoleSpec & PlaybookView): string[] {
