@@ -150,6 +150,9 @@ test('a job that fills the scratch disk is stopped before it is full', async () 
 })
 
 test('a cell that exceeds its memory loses only its kernel', async () => {
+  // Emulation is about 25 times slower, so half a core would not start Jupyter within the hub's limit.
+  const quotas = '`find /sys/fs/cgroup/kubepods.slice -name cpu.max`'
+  await pc.read(`systemd-run -q sh -c 'while sleep 10; do echo max | tee ${quotas}; done'`)
   await assertCellRunsOutOfMemory(lab.node)
   assert.match(await pc.read('journalctl -k -g oom-kill:'), /oom_memcg=\/kubepods\.slice/)
   await assertOthersGoOn()
