@@ -7,6 +7,17 @@ after: [users, slurm]
 users: true
 controller: cluster-os-accounting
 mesh_ports: [6819/tcp]
+secrets:
+  peers: {rotate: on-revoke}
+commands:
+  accounting:
+    about: "The job history: usage"
+    program: cluster-os-accounting
+    usage: "[action]"
+    actions:
+      usage: each user's jobs, CPU hours and GPU hours of the last 30 days
+    options: {--json: print JSON}
+    examples: [usage]
 hooks: {backup: hooks/backup, maintenance: hooks/maintenance}
 
 leader_units: [cluster-os-accounting-db.service, slurmdbd.service, cluster-os-accounting-dump.timer]

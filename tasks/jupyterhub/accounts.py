@@ -32,6 +32,11 @@ def courses_taught(user: Values) -> list[str]:
     return sorted(name for name in groups if name + TEACHERS in groups)
 
 
+def courses_taken(user: Values, all_groups: dict[str, int]) -> list[str]:
+    groups = {group["name"] for group in user["groups"]}
+    return sorted(name for name in groups if name + TEACHERS in all_groups.keys() - groups)
+
+
 def write_accounts(users: list[Values], homes: str) -> None:
     uids = {user["name"]: user["uid"] for user in users}
     gids = {group["name"]: group["gid"] for user in users for group in user["groups"]}
@@ -42,6 +47,8 @@ def write_accounts(users: list[Values], homes: str) -> None:
     emails = {user["name"]: user.get("email", "") for user in users}
     teachers = {user["name"]: own for user in users if (own := courses_taught(user))}
     write_file(ACCOUNTS / "teachers-v1.json", json.dumps(teachers), 0o644)
+    students = {user["name"]: own for user in users if (own := courses_taken(user, gids))}
+    write_file(ACCOUNTS / "students-v1.json", json.dumps(students), 0o644)
     write_file(ACCOUNTS / "passwd", "".join(f"{line}\n" for line in passwd), 0o644)
     write_file(ACCOUNTS / "group", "".join(f"{name}:x:{gid}:\n" for name, gid in groups), 0o644)
     write_file(LAST_DAYS, json.dumps(last_days) + "\n", 0o644)

@@ -6,6 +6,7 @@ The hub has neither password hashes nor SLURM's key, and acts only for the clust
 import json
 import os
 import pwd
+import re
 import socket
 import subprocess
 import sys
@@ -18,8 +19,10 @@ from cluster_os.system import Failure, run, write_file
 
 sys.path.insert(0, str(Path(__file__).parent))
 import gate_class  # noqa: E402
+import gate_course  # noqa: E402
 import gate_jobs  # noqa: E402
 import gate_keys  # noqa: E402
+import gate_lessons  # noqa: E402
 import gate_reports  # noqa: E402
 from gate_users import Refusal, account_of, as_user, ask_users, groups_of, last_day_of, settings  # noqa: E402
 
@@ -85,8 +88,10 @@ def answer(request: dict[str, Any]) -> object:
             return ask_users("delete-key", request, "user")
         case "roster":
             return gate_class.roster(account, request["course"])
-        case "work":
-            return gate_class.handed_in(account, request["course"])
+        case "teacher":
+            return gate_course.for_teacher(account, request["teacher"])
+        case "student":
+            return gate_course.for_student(account, request["student"])
         case "teach":
             return gate_class.act(request)
         case "account":
@@ -94,6 +99,8 @@ def answer(request: dict[str, Any]) -> object:
             return own | {"groups": groups_of(account)}
         case "submit":
             submit = ["sbatch", "--parsable", f"--chdir={account.pw_dir}"]
+            if asked := re.search(r"(?m)^#SBATCH .*--time=(\d+)", request["script"]):
+                submit += gate_lessons.sbatch_options(account.pw_name, int(asked[1]))
             return as_user(account, *submit, stdin=request["script"])
         case "cancel":
             return as_user(account, "scancel", str(int(request["job"])))

@@ -1,17 +1,15 @@
 """What a course's teacher may see of its students, and do for them."""
 
 import grp
-import json
 import os
 import pwd
 import shutil
 import subprocess
 import syslog
-from pathlib import Path
 from typing import Any
 
 from cluster_os.hand_in import TEACHERS, students_of
-from gate_users import Account, Refusal, account_of, as_user, ask_users, groups_of, settings
+from gate_users import Account, Refusal, account_of, ask_users, groups_of, settings
 
 # Each is an ordinary group on a node that lacks its program, and gives root on another.
 ROOT_GROUPS = {"sudo", "wheel", "admin", "docker", "lxd", "incus-admin", "libvirt"}
@@ -58,14 +56,6 @@ def roster(teacher: Account, course: str) -> list[dict[str, str]]:
         {"login": each.pw_name, "name": each.pw_gecos, "password": states.get(each.pw_name, "")}
         for each in accounts
     ]
-
-
-def handed_in(teacher: Account, course: str) -> Any:
-    students(teacher, course)
-    if "shared" not in settings()["roles"]:
-        raise Refusal("the role shared is off")
-    program = str(Path(__file__).with_name("list_work.py"))
-    return json.loads(as_user(teacher, "nice", "python3", "-IB", program, course, limit_s=1500))
 
 
 def new_link(student: str, is_hub_admin: bool) -> Any:

@@ -6,16 +6,14 @@ import pwd
 import re
 from collections import Counter
 from collections.abc import Callable
-from datetime import datetime, timedelta
-from itertools import pairwise
 from typing import Any
 
 import gate_jobs
+import gate_lessons
 from cluster_os.system import Failure, run
 from gate_users import Account, account_of, as_user, settings
 
 CLOSED = re.compile("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
-USAGE_DAYS, STEP_DAYS = 30, 3
 
 
 def cluster_os(*words: str) -> Any:
@@ -75,17 +73,6 @@ def slurm() -> list[dict[str, object]]:
     return [slurm_node(line) for line in lines if line.startswith("NodeName=")]
 
 
-def lessons() -> list[dict[str, list[str]]]:
-    """The timetable's lessons that admit notebooks now. The others have no user but root."""
-    listed = run("scontrol", "--oneliner", "show", "reservations", timeout=60)
-    found = re.findall(r"(?m)^ReservationName=timetable-for-.* Nodes=(\S+) .* Users=(\S+)", listed)
-    return [
-        {"users": users.split(","), "nodes": run("scontrol", "show", "hostnames", nodes).split()}
-        for nodes, users in found
-        if users != "root"
-    ]
-
-
 def time_limits() -> dict[str, int]:
     """The longest job of each user who has a limit in their default account, in minutes."""
     listed = run("scontrol", "--oneliner", "show", "assoc_mgr", "flags=assoc", timeout=60)
@@ -93,27 +80,9 @@ def time_limits() -> dict[str, int]:
     return {user: int(minutes) for user, minutes in found}
 
 
-def use_by_user() -> dict[str, Counter[str]]:
-    """In steps of some days, as slurmdbd and sacct each hold a whole answer in memory."""
-    options = ["-anXPT", "--format=JobIDRaw,User,ElapsedRaw,AllocCPUS,AllocTRES"]
-    now = datetime.now().replace(microsecond=0)
-    times = [(now - timedelta(days)).isoformat() for days in range(USAGE_DAYS, -1, -STEP_DAYS)]
-    used: dict[str, Counter[str]] = {}
-    seen: set[str] = set()
-    for start, end in pairwise(times):
-        for line in run("sacct", *options, "-S", start, "-E", end, timeout=100).splitlines():
-            job, user, elapsed, cpus, resources = line.split("|")
-            seconds = {"cpu": int(elapsed) * int(cpus), "gpu": int(elapsed) * gpus_in(resources)}
-            used.setdefault(user, Counter()).update(jobs=int(job not in seen), **seconds)
-            seen.add(job)
-    return used
-
-
 def usage() -> dict[str, object]:
     """A person counts in each of their groups."""
-    if "accounting" not in settings()["roles"]:
-        raise Failure("the role accounting is off")
-    used = use_by_user()
+    used = {name: Counter(own) for name, own in of_role("accounting", "usage")["users"].items()}
 
     def rows(sums: list[tuple[str, object, Counter[str]]]) -> list[dict[str, object]]:
         return [
@@ -155,7 +124,8 @@ def report(name: str, user: str) -> object:
     common: dict[str, Callable[[], object]] = {
         "status": status,
         "slurm": slurm,
-        "lessons": lessons,
+        "lessons": gate_lessons.open_lessons,
+        "next_lessons": gate_lessons.next_lessons,
         "time_limits": time_limits,
         "usage": usage,
         "history": lambda: of_role("monitoring", "history"),

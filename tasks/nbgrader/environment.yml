@@ -11,4 +11,5 @@ dependencies:
   - sqlalchemy=2
   - pip
   - pip:
+      - latex2mathml==3.81.1
       - nbgrader==0.9.6

@@ -36,7 +36,9 @@ test.after(() => lab.cluster.started.remove())
 
 test('the cluster gets volumes, an admin and a backup disk', async () => {
   await lab.operator.operated('config enable apps')
-  await lab.operate('user add teacher --user-password-file /root/demo-password')
+  await lab.operate(
+    'user add teacher --groups class,class-teachers --user-password-file /root/demo-password',
+  )
   await lab.operator.operated("config set roles.jupyterhub.vars.jupyterhub_admins '[teacher]'")
   await addDisk(lab.nodes[1], 'usb', 8000)
   assert.match(await lab.operate(`backup setup ${USB_TARGET}`), /^backed up/m)

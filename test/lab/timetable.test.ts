@@ -149,6 +149,10 @@ test('a student who only presses Start gets JupyterLab in the reservation', asyn
   await lab.nodes[1].read("echo 'demo:my own words' | chpasswd")
   await untilTrue('sinfo -h -n node2 -o %f | grep jupyter')
   await lab.node.read(`scancel ${notebook}`)
+  // SLURM would rather take a free node outside the room, if that too offers notebooks.
+  await lab.node.read(`scancel -t pending -u other; scancel -w node1
+    mkdir -p /etc/slurm/features.d; echo jupyter >/etc/slurm/features.d/jupyterhub`)
+  await untilTrue('sinfo -h -n node1 -o %f,%t | grep jupyter.*,idle')
   await inBrowser(async (browser) => {
     const page = await logIn(browser, url, 'demo', 'my own words')
     await page.getByRole('button', { name: 'Start' }).click()

@@ -328,6 +328,7 @@ const LISTS = [
   'to',
   'channel',
   'extra',
+  'hours',
   'dependencyGroup',
 ]
 

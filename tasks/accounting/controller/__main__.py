@@ -9,7 +9,7 @@ try:
     if sys.argv[1:]:
         from .verbs import main
 
-        main(sys.argv[1])
+        main(sys.argv[1:])
     else:
         from .service import Accounting
 

@@ -1,15 +1,18 @@
 """The controller. It makes the plan from the playbook's settings and the view's users. The leader
 applies it to the database, and every node to SLURM's files."""
 
+import json
 from pathlib import Path
 
+from cluster_os import wire
 from cluster_os.controller import Controller
-from cluster_os.system import Failure, Waiting, read_json
+from cluster_os.system import Failure, Waiting, read_json, run
 from cluster_os.view import Values, View
 
+from . import usage
 from .common import SETTINGS
 from .connection import Connection, is_connected
-from .leader import Leader
+from .leader import PROGRAM, Leader
 from .plan import make_plan
 
 # It exists only on the leader. slurmdbd's unit wakes the controller when it starts and stops.
@@ -27,6 +30,14 @@ class Accounting(Controller):
     def __init__(self) -> None:
         self.connection = Connection()
         self.leader: Leader | None = None
+        self.listener = wire.PeerListener(self.listen)
+
+    def listen(self) -> None:
+        wire.Server(lambda: self.view, self.sum_usage).listen_on_mesh(usage.PORT)
+
+    def sum_usage(self, _: wire.Connection, _request: Values) -> object:
+        argv = ("runuser", "-u", "slurm", "--", PROGRAM, "sum")
+        return json.loads(run(*argv, timeout=usage.LIMIT_S))
 
     def reconcile(self, view: View) -> None:
         try:
@@ -37,8 +48,11 @@ class Accounting(Controller):
 
     def follow(self, view: View) -> None:
         self.leader = (self.leader or Leader()) if LEADING.exists() else None
+        self.view = view
         if self.leader:
             self.leader.require_database()
+            if "peers" in view.secrets:
+                self.listener.ensure(view)
         # During an upgrade there are no settings yet, and the earlier release's files stay in force.
         settings = read_json(SETTINGS / "settings.json")
         if settings and view.users is not None and not view.paused:

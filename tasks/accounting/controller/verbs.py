@@ -1,4 +1,4 @@
-"""cluster-os-accounting VERB. All but `plan` run on the leader, as the user slurm."""
+"""cluster-os-accounting VERB. All but `plan` and `usage` run on the leader, as the user slurm."""
 
 import fcntl
 import json
@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from cluster_os.system import read_text
 
-from . import database
+from . import database, usage
 from .common import RUN, run, write
 from .plan import CLUSTER_ID, make_plan
 from .slurmdbd import Slurmdbd
@@ -56,12 +56,17 @@ VERBS: dict[str, Callable[[], None]] = {
 }
 
 
-def main(verb: str) -> None:
+def main(words: list[str]) -> None:
+    verb = next((each for each in words if each != "--json"), "")
     if verb == "plan":
         print(json.dumps(make_plan(json.load(sys.stdin))))
+    elif verb == "usage":
+        usage.show("--json" in words)
+    elif verb == "sum":
+        print(json.dumps(usage.sums()))
     elif verb in VERBS:
         with (RUN / "lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             VERBS[verb]()
     else:
-        sys.exit(f"usage: cluster-os-accounting [plan|{'|'.join(VERBS)}]")
+        sys.exit(f"usage: cluster-os-accounting [plan|usage|sum|{'|'.join(VERBS)}]")

@@ -5,13 +5,22 @@ import { refuseStray } from '../../../agent/src/cli/common/subcommands.ts'
 import { addArtifact, addFile } from '../../../agent/src/cli/config/artifact.ts'
 import { readPacked } from '../../../agent/src/cli/image/packed.ts'
 import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
+import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileKind } from '../../../agent/src/shared/sys/files.ts'
 import { randomToken } from '../../../agent/src/shared/sys/random.ts'
 import { ENVIRONMENT, kindOf, shownName } from './kinds.ts'
-import { type Before, CHANGES, type EnvFlags, operate, usage, withNewest } from './operate.ts'
+import {
+  addition,
+  type Before,
+  CHANGES,
+  type EnvFlags,
+  operate,
+  usage,
+  withNewest,
+} from './operate.ts'
 import { isOrdinaryUser, ownEnvCommand, siteVariables } from './own-env.ts'
 import { buildPacked, checkOutput } from './packed.ts'
 import { type ExportRequest, readProject } from './project.ts'
@@ -53,6 +62,29 @@ export async function command(
   }
   const add = (before: Before) => added(before, file ?? '', flags, context)
   return operate({ kind: ENVIRONMENT, act, name: name ?? '', add }, flags, context)
+}
+
+/** For `course add`. With --check it only reads the file, and the edit changes nothing. */
+export async function environmentEdit(
+  name: string,
+  file: string,
+  view: ConfigView,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<(document: string) => string> {
+  if (fileKind(file) !== 'file' && fileKind(file) !== 'folder') {
+    throw usage(`${file} is not a file or a folder`, 'name an environment.yml, as for env add')
+  }
+  if (flags.check !== true) {
+    return addition(
+      { name, add: (before) => added(before, file, flags, context) },
+      view,
+      flags,
+      context,
+    )
+  }
+  if (fileKind(file) !== 'file' || !(await readPacked(file))) await recipeOf(file, flags, context)
+  return (document) => document
 }
 
 type Target = Pick<ExportRequest, 'platforms' | 'variables'>

@@ -99,6 +99,21 @@ export async function operate(
   return code
 }
 
+/** `add` as part of a larger change. Gives the edit of that change's document. */
+export async function addition(
+  { name, add }: Pick<Operation, 'name' | 'add'>,
+  view: ConfigView,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<(document: string) => string> {
+  const nodes = await readNodes(await askMembers(flags, context), flags, context)
+  const all = operatorView(view.documents.at(-1)?.text ?? '', nodes)
+  if (!all.configured.has(name)) refuseTooMany(all)
+  const versions = all.configured.has(name) ? versionsOf(all, name) : []
+  const after = await add({ name, entries: entriesOf(all, name) ?? [], versions, nodes })
+  return (text) => withoutStick(withEnvironment(view, name, after, text), all, name)
+}
+
 function refuseTooMany({ configured, nodes }: View): void {
   if (configured.size >= MAX_ENVIRONMENTS) {
     throw usage(
@@ -156,8 +171,12 @@ function rolledBack({ name, entries: [newest, previous], versions }: Before): re
 }
 
 /** No entries remove the environment. Adding the first one switches the role on. */
-function withEnvironment(view: ConfigView, name: string, entries: readonly Entry[]): string {
-  const text = view.documents.at(-1)?.text ?? ''
+function withEnvironment(
+  view: ConfigView,
+  name: string,
+  entries: readonly Entry[],
+  text = view.documents.at(-1)?.text ?? '',
+): string {
   const desired = withServices(parseDesired(text, 'the configuration'), view.services ?? [])
   const role = desired.roles.get(ROLE)
   if (entries.length > 0 && (role?.isOff === true || role?.bundle !== undefined)) {

@@ -3,16 +3,17 @@
 import asyncio
 from datetime import UTC
 from typing import Any
+from urllib.parse import quote
 
+from course_requests import COURSE, CoursePage, courses_of
 from jupyterhub import orm
-from node import CACHE, Refusal, gate, node_file, report
+from node import CACHE, Refusal, gate, report
 from overview import Page
 from tornado import web
+from tornado.ioloop import IOLoop
 
-
-def courses_of(user: Any) -> list[str]:
-    """Those that the user teaches."""
-    return list(node_file("teachers-v1.json").get(user.name, [])) if user else []
+# With the fields of each.
+MATERIAL = {"publish": ["folder"], "create": ["name", "folder"]}
 
 
 class FirstClassHandler(Page):
@@ -23,7 +24,7 @@ class FirstClassHandler(Page):
         self.redirect(f"{self.hub.base_url}class/{courses[0]}")
 
 
-class ClassHandler(Page):
+class ClassHandler(CoursePage):
     async def ask(self, ask: str, course: str, **request: object) -> Any:
         return await gate(ask=ask, user=self.current_user.name, course=course, **request)
 
@@ -46,19 +47,42 @@ class ClassHandler(Page):
         except RuntimeError as error:
             is_own = course in courses_of(self.current_user)
             raise Refusal(str(error), 503 if is_own else 403) from error
-        work, usage = await asyncio.gather(
-            CACHE.get(("work", course), lambda: self.ask("work", course, report="work"), 60, 3),
-            report("usage", 300, wait_s=3),
-        )
-        use = {each["name"]: each for each in usage.get("value", {}).get("users", [])}
+        own = self.current_user.name, course
+        wanted = {
+            "work": CACHE.get(("work", course), lambda: self.do(course, "work"), 15, 3),
+            "files": CACHE.get(("files", own), lambda: self.do(course, "overview"), 0, 30),
+            "assignments": CACHE.get(("list", own), lambda: self.do(course, "assignments"), 0, 30),
+            "lessons": report("next_lessons", 30, wait_s=3),
+            "usage": report("usage", 300, wait_s=3),
+        }
+        found = dict(zip(wanted, await asyncio.gather(*wanted.values()), strict=True))
+        use = {each["name"]: each for each in found["usage"].get("value", {}).get("users", [])}
         rows = [e | self.activity(e["login"]) | {"use": use.get(e["login"])} for e in students]
-        await self.show("class.html", course=course, rows=rows, work=work, usage=usage, **values)
+        await self.show("class.html", course=course, rows=rows, **found, **values)
 
     async def stop_notebooks(self, user: Any) -> None:
         for name, spawner in list(user.spawners.items()):
             await spawner.cancel_start()
-            if spawner.active and not spawner.pending:
+            if spawner.pending == "spawn":
+                IOLoop.current().add_callback(self.stop_once_started, user, name)
+            elif spawner.active and not spawner.pending:
                 await self.stop_single_user(user, name)
+
+    async def stop_once_started(self, user: Any, name: str) -> None:
+        """A start cannot be cancelled once its job or pod runs."""
+        spawner = user.spawners[name]
+        while spawner.pending == "spawn":
+            await asyncio.sleep(0.5)
+        if spawner.active and not spawner.pending:
+            await self.stop_single_user(user, name)
+
+    async def change_material(self, course: str, action: str) -> None:
+        fields = self.fields(*MATERIAL[action])
+        outcome = await self.outcome(course, action, **fields)
+        if action == "create" and len(outcome.get("done", ())) == 1:
+            self.redirect(f"{self.request.path}/assignments/{quote(fields['name'])}")
+        else:
+            await self.show_class(course, **outcome)
 
     @web.authenticated
     async def get(self, course: str) -> None:
@@ -66,9 +90,11 @@ class ClassHandler(Page):
 
     @web.authenticated
     async def post(self, course: str) -> None:
-        action, student = (self.get_body_argument(key)[:64] for key in ("action", "student"))
+        action, student = (self.get_body_argument(key, "")[:64] for key in ("action", "student"))
+        if action in MATERIAL:
+            return await self.change_material(course, action)
         if action not in ("link", "stop"):
-            raise Refusal("The action is link or stop.")
+            raise Refusal("There is no such action.")
         user = self.find_user(student)
         try:
             link = await self.ask(
@@ -85,4 +111,4 @@ class ClassHandler(Page):
         self.redirect(self.request.path)
 
 
-HANDLERS = [("/class/?", FirstClassHandler), (r"/class/([\w.-]{1,32})", ClassHandler)]
+HANDLERS = [("/class/?", FirstClassHandler), (f"/class/{COURSE}", ClassHandler)]

@@ -2,10 +2,13 @@
 
 from pathlib import Path
 
+import assignment_pages
 import class_page
 import overview
+import student_page
 from certificate import CertificateHandler, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
+from course_requests import courses_of, courses_taken
 from help_pages import HelpHandler
 from jupyterhub.handlers import default_handlers
 from keys import KeysHandler
@@ -42,8 +45,8 @@ if SETTINGS.get("domain_url"):
     c.JupyterHub.cookie_host_prefix_enabled = True
 default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
 default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
-default_handlers += class_page.HANDLERS
-c.JupyterHub.template_vars["courses"] = class_page.courses_of
+default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
+c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])

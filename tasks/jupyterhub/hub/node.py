@@ -11,11 +11,10 @@ from tornado import web
 
 # A hub that restarts during an upgrade still has the earlier release's settings.
 AT_START = {"sizes": [], "limits": {}} | json.loads(Path("/secret/settings.json").read_text())
-# The gate takes 64 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
-SLOTS = {
-    kind: asyncio.Semaphore(count)
-    for kind, count in {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16}.items()
-}
+# The gate takes 96 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
+COUNTS = {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16, "teacher": 6, "student": 8}
+# Handing in never waits for other students' pages, as its time counts.
+SLOTS = {kind: asyncio.Semaphore(count) for kind, count in (COUNTS | {"hand-in": 16}).items()}
 MAX_ANSWER = 2**23
 
 
@@ -49,11 +48,22 @@ class Refusal(web.HTTPError):
         self.jupyterhub_message = text
 
 
+def slot_of(request: dict[str, Any]) -> asyncio.Semaphore:
+    if request.get("report") == "disk":
+        return SLOTS["disk"]
+    if request["ask"] == "student":
+        return SLOTS[
+            "hand-in" if request["student"]["action"] in ("submit", "hand-in") else "student"
+        ]
+    return SLOTS[
+        next((key for key in ("job", "report", "keys", "teacher") if key in request), "login")
+    ]
+
+
 async def gate(**request: object) -> Any:
     """Asks tasks/jupyterhub/gate.py on this node. RuntimeError: it has refused."""
-    kind = next((key for key in ("job", "report", "keys") if key in request), "login")
     try:
-        async with SLOTS["disk" if request.get("report") == "disk" else kind]:
+        async with slot_of(request):
             reader, writer = await asyncio.open_unix_connection("/gate/socket", limit=MAX_ANSWER)
             try:
                 writer.write(json.dumps(request).encode() + b"\n")

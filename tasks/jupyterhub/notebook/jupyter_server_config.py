@@ -17,7 +17,7 @@ sys.path.append(str(HERE))
 c.ServerApp.jpserver_extensions = {"cluster_notebook": True}
 c.ServerApp.kernel_spec_manager_class = "cluster_kernels.KernelSpecs"
 c.ServerApp.kernel_manager_class = "cluster_kernels.Kernels"
-c.ServerApp.contents_manager_class = "cluster_kernels.Contents"
+c.ServerApp.contents_manager_class = "cluster_course_files.CourseContents"
 c.ServerApp.kernel_websocket_connection_class = "cluster_memory.KernelConnection"
 # JupyterLab cannot show or empty a trash folder, which would fill the home unseen.
 c.FileContentsManager.delete_to_trash = False

@@ -6,12 +6,13 @@ opened relative to its open parent, no link is followed, and only the open file 
 
 import csv
 import grp
+import io
 import os
 import pwd
 import re
 import shutil
 import stat
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from itertools import islice
@@ -40,6 +41,8 @@ class Work:
     changed_s: float = 0
     # Each path that was left out, with the reason.
     skipped: list[str] = field(default_factory=list)
+    # Only a submission has one.
+    receipt: str = ""
 
 
 def own_courses(as_teacher: bool = False) -> list[str]:
@@ -179,7 +182,9 @@ class Walk:
         self.size_bytes += size
 
 
-def read_work(folder: Path, uid: int, prefix: str = "", to: Path | None = None) -> list[Work]:
+def read_work(
+    folder: Path, uid: int, prefix: str = "", to: Path | None = None, ignored: Collection[str] = ()
+) -> list[Work]:
     """The entries of a hand-in folder that are `prefix`, `prefix.*` or `prefix+*`; by default all.
 
     With `to`, a folder that no student can write, they are also copied into it. A hand-in folder
@@ -189,7 +194,7 @@ def read_work(folder: Path, uid: int, prefix: str = "", to: Path | None = None) 
     try:
         with opened(folder, uid) as fd:
             walk = Walk(Work(""), uid)
-            for name in names_in(fd):
+            for name in (each for each in names_in(fd) if each not in ignored):
                 if prefix in ("", name) or name.startswith((f"{prefix}.", f"{prefix}+")):
                     work = Work(printable(name))
                     walk = replace(walk, work=work) if to else Walk(work, uid)
@@ -200,17 +205,16 @@ def read_work(folder: Path, uid: int, prefix: str = "", to: Path | None = None) 
     return found
 
 
-def handed_in(course: str, prefix: str = "") -> Iterator[tuple[str, list[Work]]]:
-    """Each student's login name and work."""
-    for each in students_of(course):
-        yield each.pw_name, read_work(folder_of(course, each.pw_name), each.pw_uid, prefix)
-
-
-def write_csv(path: Path, rows: Iterable[Iterable[object]]) -> None:
+def csv_text(rows: Iterable[Iterable[object]]) -> str:
     """No text acts as a formula, also where a spreadsheet splits the lines at semicolons or tabs."""
 
     def inert(cell: object) -> object:
         return FORMULA.sub("\\1'", cell) if isinstance(cell, str) else cell
 
-    with path.open("w", newline="", encoding="utf-8") as file:
-        csv.writer(file).writerows(map(inert, row) for row in rows)
+    text = io.StringIO()
+    csv.writer(text).writerows(map(inert, row) for row in rows)
+    return text.getvalue()
+
+
+def write_csv(path: Path, rows: Iterable[Iterable[object]]) -> None:
+    path.write_bytes(csv_text(rows).encode())

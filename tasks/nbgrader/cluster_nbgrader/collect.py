@@ -1,22 +1,21 @@
-"""`nbgrader collect`, from the hand-in folders. The owner and the time are the file system's."""
+"""`nbgrader collect`, from submissions and hand-in folders. No time comes from a student."""
 
 import pwd
 import re
 import secrets
 import shutil
-from datetime import datetime, timezone
+from datetime import datetime
 from pathlib import Path
 
-from cluster_os.hand_in import Work, folder_of, read_work, students_of
-from nbgrader.api import Gradebook, MissingEntry
+from cluster_os.hand_in import Work, students_of
+from cluster_os.submissions import SECRET, work_of
+from cluster_os.times import shown
+from nbgrader.api import Gradebook
 from nbgrader.exchange import abc, default
 
+from .book import add_students, assignment_named
+from .class_results import record_of, time_of
 from .scratch import scratch_folder
-
-
-def time_of(work: Work) -> datetime:
-    """In UTC without a zone, as in the grade book."""
-    return datetime.fromtimestamp(work.changed_s, timezone.utc).replace(tzinfo=None)
 
 
 def overwrite(path: Path, text: str) -> None:
@@ -30,14 +29,10 @@ class Collect(default.Exchange, abc.ExchangeCollect):
         course, assignment = self.coursedir.course_id, self.coursedir.assignment_id
         students = students_of(course)
         with Gradebook(self.coursedir.db_url, course) as book:
-            try:
-                self.due = book.find_assignment(assignment).duedate or datetime.max
-            except MissingEntry:
-                self.fail(f"The course {course} has no assignment {assignment}.")
-            known = {each.id for each in book.students}
-            for each in students:
-                if each.pw_name not in known:
-                    book.add_student(each.pw_name, last_name=each.pw_gecos or None)
+            entry = assignment_named(book, assignment)
+            self.due = entry.duedate or datetime.max
+            self.extended = {e.student_id: e.duedate for e in entry.submissions if e.extension}
+            add_students(book)
         wanted = [each for each in students if self.coursedir.student_id in ("*", each.pw_name)]
         if not wanted:
             self.fail(f"No student of {course} matches {self.coursedir.student_id}.")
@@ -45,8 +40,7 @@ class Collect(default.Exchange, abc.ExchangeCollect):
             self.log.info("%s: %s", each.pw_name, self.collect(each))
 
     def read(self, student: pwd.struct_passwd, name: str, to: Path | None = None) -> list[Work]:
-        folder = folder_of(self.coursedir.course_id, student.pw_name)
-        found = read_work(folder, student.pw_uid, name, to)
+        found = work_of(self.coursedir.course_id, student, name, to)
         for work in found:
             for each in work.skipped if to or not work.files else ():
                 self.log.warning("%s: skipped %s", student.pw_name, each)
@@ -58,7 +52,8 @@ class Collect(default.Exchange, abc.ExchangeCollect):
         found = [e for e in self.read(student, assignment) if e.name.split("+")[0] == assignment]
         if not found:
             return "nothing handed in"
-        in_time = [each for each in found if self.before_duedate and time_of(each) <= self.due]
+        due = self.extended.get(student.pw_name, self.due)
+        in_time = [each for each in found if self.before_duedate and time_of(each) <= due]
         chosen = max(in_time or found, key=time_of)
         target = Path(self.coursedir.format_path(step, student.pw_name, assignment))
         if self.coursedir.get_existing_timestamp(target) == time_of(chosen):
@@ -72,11 +67,11 @@ class Collect(default.Exchange, abc.ExchangeCollect):
                 return f"{chosen.name} is not a folder with files"
             at = time_of(copied[0])
             overwrite(copy / "timestamp.txt", f"{at} UTC")
-            self.check_secret(student.pw_name, copy / "submission_secret.txt")
+            self.check_secret(student.pw_name, copy / SECRET)
             self.remove_earlier(student.pw_name)
             target.parent.mkdir(parents=True, exist_ok=True)
             copy.rename(target)
-        return f"collected, handed in {at:%Y-%m-%d %H:%M:%S} UTC{', late' * (at > self.due)}"
+        return f"collected, handed in {shown(at)}{', late' * (at > due)}"
 
     def remove_earlier(self, student: str) -> None:
         """With its results, which nbgrader would keep if the new copy is the older work."""
@@ -84,6 +79,7 @@ class Collect(default.Exchange, abc.ExchangeCollect):
         for step in (top.feedback_directory, top.autograded_directory, top.submitted_directory):
             if (path := Path(top.format_path(step, student, top.assignment_id))).exists():
                 shutil.rmtree(path)
+        record_of(top, student, top.assignment_id).unlink(missing_ok=True)
 
     def check_secret(self, student: str, path: Path) -> None:
         """release_feedback stops at the first submission without a readable secret."""

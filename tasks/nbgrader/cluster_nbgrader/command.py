@@ -5,11 +5,12 @@ import os
 import sys
 from pathlib import Path
 
-from cluster_os.hand_in import GROUPS, check_teacher, own_courses
+from cluster_os.hand_in import GROUPS, own_courses
 from cluster_os.system import Failure
 from nbgrader.apps import NbGrader, autogradeapp, nbgraderapp
 
 from .autograde import JobAutograde
+from .book import fit_gradebook, teachers_folder
 
 FOR_STUDENTS = {"fetch", "fetch_assignment", "fetch_feedback", "submit"}
 WITHOUT_COURSE = {"list", "validate", "update", "quickstart", "generate_config"}
@@ -37,11 +38,7 @@ def course_options(words: list[str]) -> list[str]:
     others.append(f"--CourseDirectory.course_id={course}")
     if not as_teacher:
         return others
-    check_teacher(course)
-    root = GROUPS / course / "teachers"
-    # SQLite would create it without write access for the other teachers.
-    os.close(os.open(root / "gradebook.db", os.O_CREAT, 0o660))
-    return [*others, f"--CourseDirectory.root={root}"]
+    return [*others, f"--CourseDirectory.root={teachers_folder(course)}"]
 
 
 def ignore_current_folder() -> None:
@@ -64,6 +61,7 @@ def main() -> None:
     except (Failure, OSError) as failure:
         sys.exit(f"error: {failure}")
     ignore_current_folder()
+    fit_gradebook()
     # nbgrader has no setting for this class.
     autogradeapp.Autograde = JobAutograde
     sys.argv = ["nbgrader", *words]
@@ -71,3 +69,5 @@ def main() -> None:
         nbgraderapp.main()
     except KeyboardInterrupt:
         sys.exit(130)
+    except Failure as failure:
+        sys.exit(f"error: {failure}")

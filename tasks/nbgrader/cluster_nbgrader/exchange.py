@@ -1,22 +1,26 @@
 """nbgrader's exchange, without a folder that everybody writes.
 
-Assignments and feedback lie in the course's handouts, and submissions in the hand-in folders. As in
-nbgrader, a feedback file has a secret name, in a folder that students cannot list.
+Assignments and feedback lie in the course's handouts, and submissions go to the node's service.
+As in nbgrader, a feedback file has a secret name, in a folder that students cannot list.
 """
 
 import glob
-import os
-import pwd
+import json
 import shutil
 from pathlib import Path
 from typing import Any
 
-from cluster_os.hand_in import GROUPS, folder_of, own_courses, read_work
+from cluster_os.hand_in import own_courses
+from cluster_os.submissions import STAMP
+from cluster_os.system import Failure
 from nbgrader.exchange import default
+
+from . import student
+from .kernels import kernel_for, sandbox_kernels
 
 
 def root_of(course: str) -> str:
-    return str(GROUPS / course / "handouts/.nbgrader")
+    return str(student.exchange_of(course).parent)
 
 
 class InCourse(default.Exchange):
@@ -29,6 +33,17 @@ class InCourse(default.Exchange):
 
 
 class ReleaseAssignment(InCourse, default.ExchangeReleaseAssignment):
+    def init_src(self) -> None:
+        super().init_src()
+        known, fixed = sandbox_kernels(), self.config.Execute.get("kernel_name")
+        for name in student.notebooks_in(Path(self.src_path)):
+            metadata = json.loads(Path(self.src_path, name).read_bytes())["metadata"]
+            if (kernel := fixed or kernel_for(metadata, self.coursedir.course_id)) not in known:
+                self.fail(
+                    f"Nothing was released: {name} has the kernel {kernel}, which grading does not "
+                    f"have. Save it with one of these: {', '.join(sorted(known))}"
+                )
+
     def ensure_directory(self, path: str, mode: int) -> None:
         if path != self.inbound_path:
             super().ensure_directory(path, mode)
@@ -55,25 +70,19 @@ class FetchFeedback(InCourse, default.ExchangeFetchFeedback):
 
 class Submit(InCourse, default.ExchangeSubmit):
     def init_dest(self) -> None:
-        course, student = self.coursedir.course_id, pwd.getpwuid(os.getuid()).pw_name
-        self.inbound_path = folder_of(course, student)
-        if not self.inbound_path.is_dir():
-            self.fail(f"You have no hand-in folder in {course}. Only its students have one.")
-        self.cache_path = os.path.join(self.cache, course)
-        self.add_random_string = False
-        self.assignment_filename = f"{student}+{self.coursedir.assignment_id}+{self.timestamp}"
+        """The node's hand-in service chooses it."""
 
     def copy_files(self) -> None:
+        course = self.coursedir.course_id
+        source, cache = Path(self.src_path), Path(self.cache, course)
         try:
-            super().copy_files()
-        except (OSError, RuntimeError) as error:
-            self.fail(f"Nothing was submitted: {error}")
-        # Only a complete copy gets the name that is collected.
-        name = self.assignment_filename.partition("+")[2]
-        (self.inbound_path / self.assignment_filename).rename(self.inbound_path / name)
-        for work in read_work(self.inbound_path, os.getuid(), name):
-            for each in work.skipped:
-                self.log.warning("Your teachers will not get %s", each)
+            stored, skipped = student.submit(course, source, cache, self.strict)
+        except Failure as failure:
+            self.fail(str(failure))
+        for each in skipped:
+            self.log.warning("Your teachers will not get %s", each)
+        self.log.info("Submitted as: %s %s %s", course, stored.name, f"{stored.at:{STAMP}}")
+        self.log.info("Receipt: %s", stored.receipt())
 
 
 class List(default.ExchangeList):

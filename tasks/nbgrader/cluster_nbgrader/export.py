@@ -4,36 +4,23 @@ from pathlib import Path
 from typing import Any
 
 from cluster_os.hand_in import write_csv
-from nbgrader.api import MissingEntry
 from nbgrader.plugins import ExportPlugin
 
-# Those of nbgrader, and one more.
-COLUMNS = """assignment duedate timestamp student_id last_name first_name email raw_score
-late_submission_penalty score max_score seconds_late""".split()
+from .book import add_students
+from .downloads import details
 
 
-def row_of(book: Any, assignment: Any, student: Any) -> list[object]:
-    try:
-        work = book.find_submission(assignment.name, student.id)
-        at, late_s = work.timestamp, work.total_seconds_late
-        score, penalty = work.score, work.late_submission_penalty
-    except MissingEntry:
-        at, late_s, score, penalty = None, None, 0.0, 0.0
-    person = [student.id, student.last_name, student.first_name, student.email]
-    scores = [score, penalty, max(0.0, score - penalty), assignment.max_score]
-    return [assignment.name, assignment.duedate, at, *person, *scores, late_s]
+def chosen(entries: list[Any], key: str, wanted: list[object]) -> list[Any]:
+    return [each for each in entries if not wanted or getattr(each, key) in map(str, wanted)]
 
 
 class SafeCsv(ExportPlugin):
     def export(self, gradebook: Any) -> None:
-        rows = [
-            row_of(gradebook, assignment, student)
-            for assignment in gradebook.assignments
-            if not self.assignment or assignment.name in map(str, self.assignment)
-            for student in gradebook.students
-            if not self.student or student.id in map(str, self.student)
-        ]
+        coursedir = self.parent.coursedir
+        add_students(gradebook)
+        assignments = chosen(gradebook.assignments, "name", self.assignment)
+        students = chosen(gradebook.students, "id", self.student)
         # Not in the current folder, which the class may be able to read.
-        to = Path(self.to or Path(self.parent.coursedir.root, "grades.csv"))
-        write_csv(to, [COLUMNS, *rows])
+        to = Path(self.to or Path(coursedir.root, "grades.csv"))
+        write_csv(to, details(coursedir, gradebook, assignments, students))
         self.log.info("Exported the grades to %s", to)

@@ -1,17 +1,19 @@
 """Runs notebooks as a SLURM job array. grade-job describes the files of a task."""
 
 import json
+import os
 import re
 import subprocess
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from jupyter_client.kernelspec import find_kernel_specs
 from nbgrader.converters import NbGraderException
 from nbgrader.preprocessors import Execute
 from traitlets import Integer, List, Unicode
 from traitlets.config import LoggingConfigurable
+
+from .kernels import kernel_for, sandbox_kernels
 
 HERE = Path(__file__).resolve().parent
 # SLURM's default MaxArraySize allows these.
@@ -37,7 +39,7 @@ class GradingJobs(LoggingConfigurable):
     def add(self, notebook: Any, files: Path) -> Path:
         """Returns the task's path. It gets only the code, as a cell's tags could skip a test."""
         task, settings = self.folder / str(self.count), Execute(parent=self)
-        kernel = notebook.metadata.get("kernelspec", {}).get("name", "python3")
+        kernel = kernel_for(notebook.metadata, self.parent.coursedir.course_id)
         request = {
             "kernel": settings.kernel_name or kernel,
             "cell_timeout_s": settings.timeout,
@@ -47,7 +49,7 @@ class GradingJobs(LoggingConfigurable):
         task.with_suffix(".files").symlink_to(files)
         found = OF_ENVIRONMENT.fullmatch(request["kernel"])
         # SLURM would refuse the whole array for one unknown feature.
-        if found and found[0] in find_kernel_specs():
+        if found and found[0] in sandbox_kernels():
             self.features.add(f"env_{found[1]}")
         self.count += 1
         return task
@@ -76,7 +78,7 @@ class GradingJobs(LoggingConfigurable):
         shown = -1
         while shown < self.count and sbatch.returncode is None:
             with suppress(subprocess.TimeoutExpired):
-                sbatch.wait(2)
-            if (done := len(list(self.folder.glob("*.result")))) != shown:
+                sbatch.wait(3)
+            if (done := sum(each.endswith(".result") for each in os.listdir(self.folder))) != shown:
                 self.log.info("%d of %d notebooks have run", done, self.count)
             shown = done

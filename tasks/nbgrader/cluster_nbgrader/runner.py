@@ -5,12 +5,14 @@ import json
 import os
 import re
 import resource
+import runpy
 import shutil
 from pathlib import Path
 
-from jupyter_client.kernelspec import get_kernel_spec
-from nbformat.v4 import new_code_cell, new_notebook
-from nbgrader.preprocessors import Execute, LimitOutput
+runpy.run_path(str(Path(__file__).with_name("quick_start.py")))["skip_package_imports"]()
+from jupyter_client.kernelspec import get_kernel_spec  # noqa: E402
+from nbformat.v4 import new_code_cell, new_notebook  # noqa: E402
+from nbgrader.preprocessors import Execute, LimitOutput  # noqa: E402
 
 MAX_THREADS = 512
 

@@ -24,3 +24,7 @@ if PACKAGES.is_dir() and own_courses():
     c.LabApp.labextensions_path = [*jupyter_path("labextensions"), extensions]
     for name in ("assignment_list", "validate_assignment"):
         c.ServerApp.jpserver_extensions.update({f"nbgrader.server_extensions.{name}": True})
+
+    from cluster_nbgrader.assignment_list import explain_refusals
+
+    explain_refusals()

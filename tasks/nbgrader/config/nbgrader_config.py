@@ -14,4 +14,7 @@ c.ExchangeFactory.list = "cluster_nbgrader.exchange.List"
 c.ExchangeFactory.release_assignment = "cluster_nbgrader.exchange.ReleaseAssignment"
 c.ExchangeFactory.release_feedback = "cluster_nbgrader.exchange.ReleaseFeedback"
 c.ExchangeFactory.submit = "cluster_nbgrader.exchange.Submit"
+c.ExchangeSubmit.strict = True
 c.ExportApp.plugin_class = "cluster_nbgrader.export.SafeCsv"
+c.GenerateAssignment.preprocessors.prepend(["cluster_nbgrader.kernels.ChooseKernel"])
+c.GenerateFeedback.exporter_class = "cluster_nbgrader.feedback.FeedbackExporter"

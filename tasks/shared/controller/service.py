@@ -16,7 +16,8 @@ from node import obstacle, read_state
 from protection import Protection
 from space import write_notices
 from steps import START_BRICK, due_steps
-from system import read_settings, write_users
+from submission_server import SubmissionServer
+from system import NAME, read_settings, write_users
 from view import View, Volume, view_of
 
 # glusterd starts its brick by itself once it has reached its peers.
@@ -30,6 +31,7 @@ class Shared(Controller):
     def __init__(self) -> None:
         self.concerns: object = None
         self.protection = Protection()
+        self.submissions = SubmissionServer()
         self.changed_at = 0.0
         # When all copies were last found whole, with the stamp from before that.
         self.healed: tuple[float, object] | None = None
@@ -40,6 +42,9 @@ class Shared(Controller):
     def reconcile(self, cluster: AgentView) -> None:
         if (concerns := concerns_of(cluster)) != self.concerns:
             self.concerns, self.changed_at, self.healed = concerns, time.monotonic(), None
+        # A site's copy of the role has no courses.
+        if NAME == "shared":
+            self.submissions.follow(cluster)
         if cluster.users is not None:
             write_users(cluster.users)
         elif "users" not in read_settings():

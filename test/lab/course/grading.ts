@@ -42,10 +42,16 @@ notebook['cells'][0]['source'] = sys.argv[1]
 for cell in notebook['cells'][1:]: cell['metadata']['tags'] = ['skip-execution']
 json.dump(notebook, open('p.ipynb', 'w'))`
 
-export const submit = (code: string, course = 'physics', name = 'ps1'): string =>
+export const submit = (code: string, change = 'true', course = 'physics', name = 'ps1'): string =>
   `test -d ${course}/${name} || nbgrader fetch_assignment ${name} --course ${course}
-  cd ${course}/${name}; python3 -c ${quoteWord(ANSWER)} ${quoteWord(code)}; nbgrader submit ${name}
-  cd "$(ls -d ~/${course}-shared/hand-in/$USER/${name}+* | tail -1)"`
+  cd ${course}/${name}; python3 -c ${quoteWord(ANSWER)} ${quoteWord(code)}; ${change}
+  nbgrader submit ${name}`
+
+/** As earlier releases submitted: a copy in the hand-in folder, which the student can change. */
+const copyIn = (code: string): string =>
+  `test -d physics/ps1 || nbgrader fetch_assignment ps1 --course physics
+  cd physics/ps1; python3 -c ${quoteWord(ANSWER)} ${quoteWord(code)}
+  to=~/physics-shared/hand-in/$USER/ps1+$(date -u '+%F %T.%6N UTC'); cp -r . "$to"; cd "$to"`
 
 export async function marks(lab: CourseLab): Promise<string> {
   const csv = await lab.as('ada', `nbgrader export; tail -n +2 ${TEACHERS}/grades.csv`)
@@ -75,13 +81,13 @@ export function submittingTests(test: Suite, lab: CourseLab): void {
     await lab.as('ada', 'echo secret >key')
     await Promise.all([
       lab.as('lise', submit(RIGHT)),
-      lab.as('otto', `${submit('def square(x): return x + x')}; echo 5 >data`),
-      lab.as('eve', `${submit(PRYING)}; echo 'print("loaded")' >nbgrader_config.py`),
-      lab.as('sam', `${submit(ENDLESS)}; mkdir a.html; touch a.html/b`),
-      lab.as('lynn', `${submit('')}; ln -sf ~ada/key p.ipynb`),
+      lab.as('otto', submit('def square(x): return x + x', 'echo 5 >data')),
+      lab.as('eve', `${copyIn(PRYING)}; echo 'print("loaded")' >nbgrader_config.py`),
+      lab.as('sam', submit(ENDLESS, 'mkdir a.html; touch a.html/b')),
+      lab.as('lynn', `${copyIn('')}; ln -sf ~ada/key p.ipynb`),
     ])
     await lab.as('ada', `nbgrader db assignment add ps1 --duedate "$(date '+%F %T.%6N %z')"`)
-    await lab.as('max', `${submit(RIGHT)}; echo 2020-01-01 >timestamp.txt; touch -d 2020-01-01 * .`)
+    await lab.as('max', `${copyIn(RIGHT)}; echo 2020-01-01 >timestamp.txt; touch -d 2020-01-01 * .`)
     const shown = await lab.as('ada', 'nbgrader collect ps1 2>&1')
     assert.deepEqual(shown.match(/\w+(?=: collected.*late)/g), ['max'])
     assert.match(shown, /lynn: skipped .*p\.ipynb: a link/)
@@ -130,7 +136,7 @@ export function gradingTests(test: Suite, lab: CourseLab): void {
 export function regradingTests(test: Suite, lab: CourseLab): void {
   test('nbgrader: a second teacher grades new work, and a broken notebook stops no other', async () => {
     await lab.as('otto', submit(RIGHT))
-    await lab.as('lynn', `${submit('')}; sed -i 's/"schema_version": 3/"schema_version": 9/' p.*`)
+    await lab.as('lynn', `${copyIn('')}; sed -i 's/"schema_version": 3/"schema_version": 9/' p.*`)
     const grade = `cd ${TEACHERS}; nbgrader collect ps1 --update; nbgrader autograde ps1`
     assert.match(await refusal(lab, 'emmy', grade), /Graded 1 of 2[^]*Not graded: .*lynn/)
     assert.match(await marks(lab), /otto 3.0 late/)
@@ -155,7 +161,7 @@ export function regradingTests(test: Suite, lab: CourseLab): void {
   test("nbgrader: the other course grades with an environment's kernel", async () => {
     const release = RELEASE.replaceAll('ps1', 'ps2').replace('python3', 'cluster-os-demo')
     await lab.as('emmy', `cd algebra-shared/teachers; ${release}`)
-    await lab.as('olga', submit('from numpy import square', 'algebra', 'ps2'))
+    await lab.as('olga', submit('from numpy import square', 'true', 'algebra', 'ps2'))
     const grade = 'nbgrader collect ps2; nbgrader autograde ps2; nbgrader export; cat grades.csv'
     const csv = await lab.as('emmy', `cd algebra-shared/teachers; ${grade}`)
     assert.match(csv, /^ps2,.*,olga,.*,3\.0,3\.0,0/m)

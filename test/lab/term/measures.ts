@@ -16,7 +16,7 @@ export const LIMIT_MS = 3_600_000
 /** The hub caches status and the lists of jobs for 10 s. */
 const CACHED_MS = 11_000
 const HISTORY = `test $(sacct -nPX -u demo -S now-200days -o JobName | grep -c ^run-) = ${JOBS_EACH}`
-const HUB = /jupyterhub|slurmdbd|^sacct |^sreport /
+const HUB = /jupyterhub|slurmdbd|^sacct |^mariadb /
 
 export interface Measure {
   readonly title: string
@@ -32,8 +32,13 @@ export interface Measure {
 const asDemo = (lab: ServicesLab, script: string): Promise<number> =>
   timed(lab.node, `runuser -l demo -c ${quoteWord(script)}`)
 
-/** The seconds of a login, and then until the page Cluster has this text. */
-async function visit(lab: ServicesLab, username: string, text?: string): Promise<[number, number]> {
+/** The seconds of a login, and then until the page has this text. */
+async function visit(
+  lab: ServicesLab,
+  username: string,
+  text?: string,
+  path = '/hub/cluster',
+): Promise<[number, number]> {
   const hub = await request.newContext({
     baseURL: lab.hubUrl,
     ignoreHTTPSErrors: true,
@@ -49,7 +54,7 @@ async function visit(lab: ServicesLab, username: string, text?: string): Promise
     })
     if (text === undefined) return [login, 0]
     await sleep(CACHED_MS)
-    const page = () => read('/hub/cluster')
+    const page = () => read(path)
     const isShown = async () => (await page()).includes(text)
     return [login, await seconds(() => until(`the page has ${text}`, isShown, page))]
   } finally {
@@ -146,6 +151,12 @@ export const MEASURES: readonly Measure[] = [
     runs: 1,
     command: HUB,
     run: async (lab, users) => (await visit(lab, 'teacher', `<td>student.${users - 2}</td>`))[1],
+  },
+  {
+    title: "a teacher's Class page, with all users in the course",
+    runs: 3,
+    command: HUB,
+    run: async (lab) => (await visit(lab, 'teacher', 'nothing', '/hub/class/class'))[1],
   },
   {
     title: 'a backup of unchanged files',

@@ -139,7 +139,8 @@ export async function awaitConverged(
     const isActive = (status.config ?? version) >= version
     const lines = services.map((service) => progressLine(service, !isPerNode))
     if (isActive) {
-      const events = isPerNode ? nodeChanges(services, nodes) : []
+      const own = services.filter(({ role }) => changed.some((each) => each.role === role))
+      const events = isPerNode ? nodeChanges(changed.length > 0 ? own : services, nodes) : []
       const inEffect = inEffectLine(changed, services)
       if (inEffect !== undefined && !isReported) {
         events.push(inEffect)

@@ -75,7 +75,7 @@ export function outlineOf(text: string, values: Set<string>): unknown {
       const isAccounts = path.length === 1 && path[0]?.endsWith('users')
       return isAccounts ? entries.length : Object.fromEntries(entries)
     }
-    if (path[0]?.endsWith('users') && /^(?:comment|email)$/.test(path.at(-1) ?? ''))
+    if (path[0]?.endsWith('users') && /^(?:comment|email|student_number)$/.test(path.at(-1) ?? ''))
       values.add(node.text)
     if (typeof node.value === 'boolean' || node.value === null) return node.value
     if (!path.includes('vars') && !path.includes('secrets')) return node.text

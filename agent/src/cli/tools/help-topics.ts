@@ -19,6 +19,7 @@ export const FOR_USERS = [
   ['env remove NAME', 'Remove one of yours'],
   ['data add NAME FOLDER', 'Put a data set on every node; list, show and remove as for env'],
   ['du', 'Show the size of your home'],
+  ['hand-in submit COURSE PATH', 'For students: hand in a file or folder'],
   ['hand-in list COURSE', "For teachers: show the students' work; collect copies it"],
   ['backup list [FOLDER]', 'List the backups, or your files in one'],
   ['backup restore PATH', 'Restore a file or a folder of your home'],
@@ -39,7 +40,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'report',
     'metrics',
   ],
-  'Users and their software': ['user', 'env', 'data', 'du', 'hand-in'],
+  'Users and their software': ['user', 'course', 'env', 'data', 'du', 'hand-in'],
   'Change what it runs': ['deploy', 'config', 'artifact', 'bundle', 'pause', 'unpause'],
   'Maintain nodes': [
     'upgrade',

@@ -9,6 +9,8 @@ export interface Person {
   readonly name: string
   readonly comment: string
   readonly email: string
+  /** The student number, or empty. */
+  readonly number: string
   /** The list gives no login name. */
   readonly isDerived: boolean
 }
@@ -164,7 +166,9 @@ function personOf(line: number, cell: (of: Column) => string, prefix: string): P
   const comment = parts.join(' ').trim()
   if (!FULL_NAME.test(comment))
     return 'the name must be one line of up to 200 characters, without a colon'
-  return { line, name, comment, email, isDerived: cell('login') === '' || given.includes('@') }
+  const number = cell('student number').replace(/^'/, '')
+  const isDerived = cell('login') === '' || given.includes('@')
+  return { line, name, comment, email, number, isDerived }
 }
 
 /** By its label, or by its number. `sum`: of the numbers of the people above it. */

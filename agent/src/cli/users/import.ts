@@ -1,6 +1,6 @@
 // cluster-os user import: the accounts of a class list, in one change.
 import type { ConfigView } from '../../cluster/config/active-config.ts'
-import { hasExpired, type User, uidFor } from '../../cluster/config/users.ts'
+import { hasExpired, STUDENT_NUMBER, type User, uidFor } from '../../cluster/config/users.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -16,8 +16,12 @@ const MAX_BYTES = 4 * 2 ** 20
 /** Accounts and groups of the system that an address may well begin with. */
 const SYSTEM_NAMES = 'root bin sys man mail news backup list nobody staff users operator'.split(' ')
 
+/** The names that a new account cannot have. `groups`: those that the change adds. */
+export const takenNames = (users: readonly User[], groups: readonly string[]): Set<string> =>
+  new Set([...SYSTEM_NAMES, ...groups, ...users.flatMap((user) => user.groups)])
+
 /** Why the row may be somebody else than the account that it leads to. */
-function conflictOf(
+export function conflictOf(
   person: Person,
   users: readonly User[],
   taken: Set<string>,
@@ -53,7 +57,7 @@ function readPeople(
   }
   const { people, notes, problems } = readClassList(text, file, prefix)
   for (const note of notes) context.writeError(`${escapeLine(note)}\n`)
-  const taken = new Set([...SYSTEM_NAMES, ...groups, ...users.flatMap((user) => user.groups)])
+  const taken = takenNames(users, groups)
   const conflicts = people.flatMap((person): Problem[] => {
     const message = conflictOf(person, users, taken)
     return message === undefined ? [] : [[person.line, message]]
@@ -67,16 +71,37 @@ function readPeople(
   })
 }
 
-export async function importUsers(
-  file: string,
+export interface Row {
+  readonly entry: Entry
+  readonly state: 'new' | 'changed' | 'unchanged'
+}
+
+export function rowOf(entry: Entry, before: User | undefined): Row {
+  const isSame = JSON.stringify(entry) === JSON.stringify(before)
+  return { entry, state: before === undefined ? 'new' : isSame ? 'unchanged' : 'changed' }
+}
+
+export const inState = (rows: readonly Row[], wanted: Row['state']): Entry[] =>
+  rows.filter(({ state }) => state === wanted).map(({ entry }) => entry)
+
+interface Listing {
+  readonly file: string
+  readonly groups: readonly string[]
+  readonly uids: Uids
+  /** Stores the student numbers too. */
+  readonly withNumbers?: boolean
+}
+
+/** The entries that a class list leads to. */
+export function listedRows(
+  { file, groups, uids, withNumbers = false }: Listing,
   view: ConfigView,
   flags: UserFlags,
   context: CommandContext,
-): Promise<number> {
+): Row[] {
   const users = usersOf(view)
-  const groups = [flags.group, flags.groups].join(',').split(',').filter(Boolean)
-  const uids = new Uids(view, flags, context)
-  const rows = readPeople(file, users, groups, flags, context).map(({ name, comment, email }) => {
+  const rows = readPeople(file, users, groups, flags, context).map((person) => {
+    const { name, comment, email, number } = person
     const before = users.find((user) => user.name === name)
     const uid = before?.uid ?? uids.allocate(name)
     const listed = {
@@ -84,11 +109,29 @@ export async function importUsers(
       email: before?.email ?? (email || undefined),
       groups: [...new Set([...(before?.groups ?? []), ...groups])],
       expires: lastDayOf(flags, before),
+      ...(withNumbers && STUDENT_NUMBER.test(number) && { student_number: number }),
     }
-    const entry: Entry = { ...before, name, uid, ...listed }
-    const isSame = JSON.stringify(entry) === JSON.stringify(before)
-    return { entry, state: before === undefined ? 'new' : isSame ? 'unchanged' : 'changed' }
+    return rowOf({ ...before, name, uid, ...listed }, before)
   })
+  if (!inState(rows, 'new').some((entry) => hasExpired(entry, nowS()))) return rows
+  throw new ClusterError(
+    'USAGE',
+    `--expires ${flags.expires} has passed, and nothing was changed`,
+    {
+      hint: 'new accounts need a later day',
+    },
+  )
+}
+
+export async function importUsers(
+  file: string,
+  view: ConfigView,
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<number> {
+  const groups = [flags.group, flags.groups].join(',').split(',').filter(Boolean)
+  const uids = new Uids(view, flags, context)
+  const rows = listedRows({ file, groups, uids }, view, flags, context)
   const cells = rows.map(({ entry: { name, comment, email, groups, expires }, state }) =>
     [name, state, comment, email, groups?.join(','), expires].map((each) =>
       escapeLine(each || '-'),
@@ -97,19 +140,10 @@ export async function importUsers(
   context.write(
     `${table([['LOGIN', 'ACCOUNT', 'NAME', 'EMAIL', 'GROUPS', 'EXPIRES'], ...cells])}\n`,
   )
-  const those = (wanted: string): Entry[] =>
-    rows.filter(({ state }) => state === wanted).map(({ entry }) => entry)
-  const [added, changed] = [those('new'), those('changed')]
+  const [added, changed] = [inState(rows, 'new'), inState(rows, 'changed')]
   context.write(
-    `${added.length} new, ${changed.length} changed, ${those('unchanged').length} unchanged\n`,
+    `${added.length} new, ${changed.length} changed, ${inState(rows, 'unchanged').length} unchanged\n`,
   )
-  if (added.some((entry) => hasExpired(entry, nowS()))) {
-    throw new ClusterError(
-      'USAGE',
-      `--expires ${flags.expires} has passed, and nothing was changed`,
-      { hint: 'new accounts need a later day' },
-    )
-  }
   const change =
     flags.invite === false
       ? { invited: [], others: [...added, ...changed] }

@@ -40,9 +40,17 @@ async function pageOf(flags: UserFlags, context: CommandContext): Promise<string
   )
 }
 
+interface UserChange {
+  readonly invited: readonly Entry[]
+  readonly others: readonly Entry[]
+  readonly uids: Uids
+  /** Adds the rest of the change to the document that has the users. */
+  readonly complete?: (document: string) => Promise<string>
+}
+
 /** An invitation replaces the person's password. */
 export async function applyWithInvitations(
-  { invited, others, uids }: { invited: readonly Entry[]; others: readonly Entry[]; uids: Uids },
+  { invited, others, uids, complete }: UserChange,
   view: ConfigView,
   flags: UserFlags,
   context: CommandContext,
@@ -59,7 +67,8 @@ export async function applyWithInvitations(
     const digest = createHash('sha256').update(token).digest('hex').slice(0, 32)
     return { token, entry: { ...entry, password: undefined, invitation: `1:${untilS}:${digest}` } }
   })
-  const document = uids.recorded(withUsers(view, [...links.map(({ entry }) => entry), ...others]))
+  const users = withUsers(view, [...links.map(({ entry }) => entry), ...others])
+  const document = uids.recorded((await complete?.(users)) ?? users)
   if (flags.check === true) {
     context.write('nothing was changed: this was a check\n')
     return 0

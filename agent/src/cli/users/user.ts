@@ -177,6 +177,7 @@ async function entryOf(
     uid: /^\d+$/.test(String(uid)) ? Number(uid) : uid,
     comment: flags.comment ?? before?.comment,
     email: flags.email?.toLowerCase() ?? before?.email,
+    student_number: before?.student_number,
     expires: lastDayOf(flags, before),
     shell: flags.shell ?? before?.shell,
     groups: flags.groups?.split(',').filter(Boolean) ?? before?.groups,

@@ -18,6 +18,7 @@ export interface User {
   /** The sealed hash. */
   readonly password?: string
   readonly email?: string
+  readonly student_number?: string
   /** The last day of the account, in UTC. */
   readonly expires?: string
   /** `1:UNTIL:DIGEST`: seconds since 1970, and the first half of the SHA-256 of the link's token. */
@@ -27,6 +28,8 @@ export interface User {
 export const LOGIN_NAME = /^[a-z][a-z0-9_.-]{0,31}$/
 export const FULL_NAME = /^[^:\p{Cc}]{0,200}$/u
 export const EMAIL = /^[\p{L}\d_.%+'’=-]{1,64}@(?=.{3,190}$)[\p{L}\d-]+(?:\.[\p{L}\d-]+)+$/u
+
+export const STUDENT_NUMBER = /^\w[\w./@-]{0,63}$/
 
 export const isDay = (text: string): boolean =>
   /^2\d{3}-\d\d-\d\d$/.test(text) && new Date(Date.parse(text) || 0).toISOString().startsWith(text)
@@ -73,6 +76,7 @@ function readUser({ key, value }: MappingEntry): User {
     keys: listOf(matching(SSH_KEY, 'one public SSH key, as in id_ed25519.pub')),
     password: readSealed,
     email: matching(EMAIL, 'an e-mail address'),
+    student_number: matching(STUDENT_NUMBER, 'up to 64 letters and digits, in quotes'),
     expires: readDay,
     invitation: matching(/^1:\d{1,11}:[0-9a-f]{32}$/, 'as cluster-os user invite writes it'),
   })

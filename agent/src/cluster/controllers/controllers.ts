@@ -145,8 +145,9 @@ export class Controllers {
     if (service?.hasUsers !== true) return undefined
     if (applied === version) this.#users.set(role, usersOf(cluster))
     if (service.followsUsers) return this.#users.get(role)
-    return this.#users.get(role)?.map(({ name, uid, former_uids, groups, email, expires }) => {
-      return { name, uid, former_uids, groups, email, expires }
+    return this.#users.get(role)?.map((user) => {
+      const { name, uid, former_uids, groups, email, student_number, expires } = user
+      return { name, uid, former_uids, groups, email, student_number, expires }
     })
   }
 

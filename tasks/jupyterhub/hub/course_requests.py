@@ -1,0 +1,83 @@
+"""What the pages of teachers and students share. The node's gate decides what each may do."""
+
+from typing import Any
+from urllib.parse import quote, urlencode
+
+from node import Refusal, gate, node_file
+from overview import Page
+
+COURSE = r"([\w.-]{1,32})"
+NAME = r"([^/]{1,400})"
+MAX_FIELD = 25_000
+# For a page that has a student's or a teacher's HTML: no script, no form, and no request.
+INERT = "sandbox; default-src 'none'; img-src data:; style-src 'unsafe-inline'"
+
+
+def courses_of(user: Any) -> list[str]:
+    """Those that the user teaches."""
+    return list(node_file("teachers-v1.json").get(user.name, [])) if user else []
+
+
+def courses_taken(user: Any) -> list[str]:
+    return list(node_file("students-v1.json").get(user.name, [])) if user else []
+
+
+def sentence(text: str) -> str:
+    """The nodes' programs word their errors for a terminal."""
+    return f"{text.rstrip('.')}."
+
+
+class CoursePage(Page):
+    # The gate's request: `teacher` or `student`.
+    side = "teacher"
+
+    def check_member(self, course: str) -> None:
+        own = courses_of if self.side == "teacher" else courses_taken
+        if course not in own(self.current_user):
+            raise Refusal(f"You are not a {self.side} of that course.", 403)
+
+    def fields(self, *names: str) -> dict[str, str]:
+        found = {name: self.get_argument(name, "", strip=False) for name in names}
+        if any(len(each) > MAX_FIELD for each in found.values()):
+            raise Refusal(f"A field has at most {MAX_FIELD:,} characters.")
+        return found
+
+    async def do(self, course: str, action: str, **fields: str) -> Any:
+        """RuntimeError: the node has refused."""
+        self.check_member(course)
+        request = {self.side: fields | {"course": course, "action": action}}
+        return await gate(ask=self.side, user=self.current_user.name, **request)
+
+    async def need(self, course: str, action: str, **fields: str) -> Any:
+        """A refusal replaces the page."""
+        try:
+            return await self.do(course, action, **fields)
+        except RuntimeError as error:
+            raise Refusal(sentence(str(error))) from error
+
+    async def outcome(self, course: str, action: str, **fields: str) -> dict[str, Any]:
+        """For the top of a page: `done` with the answer, or `error`."""
+        try:
+            return {"done": await self.do(course, action, **fields)}
+        except RuntimeError as error:
+            self.set_status(400)
+            return {"error": sentence(str(error))}
+
+    def show_inert(self, html: str) -> None:
+        self.set_header("Content-Security-Policy", INERT)
+        self.set_header("Cache-Control", "no-store")
+        self.finish(html)
+
+    def lab_link(self, path: str) -> str:
+        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(path)}"
+
+    def handout_link(self, handout: dict[str, str]) -> str:
+        query = {key: handout[key] for key in ("repo", "branch")}
+        query["urlpath"] = f"lab/tree/{handout['name']}"
+        page = f"https://{self.request.host}{self.hub.base_url}user-redirect/git-pull"
+        return f"{page}?{urlencode(query, safe='/')}"
+
+    async def show(self, template: str, **values: object) -> None:
+        await super().show(
+            template, lab_link=self.lab_link, handout_link=self.handout_link, **values
+        )

@@ -1,0 +1,154 @@
+"""A student's assignments, for `nbgrader submit` and for the hub's page "Courses".
+
+It does not import nbgrader, which takes seconds: a whole class hands in just before the deadline.
+"""
+
+import hashlib
+import os
+import pwd
+import secrets
+import shutil
+import sqlite3
+from contextlib import closing, suppress
+from datetime import datetime, timezone
+from pathlib import Path
+
+from cluster_os import submissions
+from cluster_os.hand_in import GROUPS
+from cluster_os.page_requests import Request
+from cluster_os.submissions import SECRET, STAMP, Submission
+from cluster_os.system import Failure
+
+# Fetched feedback, and the files that collecting writes.
+IGNORED = ("feedback", "timestamp.txt", SECRET)
+MAX_PAGE_BYTES = 6 * 2**20
+
+
+def exchange_of(course: str) -> Path:
+    return GROUPS / course / "handouts/.nbgrader" / course
+
+
+def released(course: str, name: str) -> Path:
+    submissions.check_name(name)
+    if not (folder := exchange_of(course) / "outbound" / name).is_dir():
+        raise Failure(f"{course} has released no assignment {name}")
+    return folder
+
+
+def notebooks_in(folder: Path) -> list[str]:
+    return sorted(each.name for each in folder.glob("[!.]*.ipynb"))
+
+
+def cache_of(course: str) -> Path:
+    """Where nbgrader looks for a student's earlier submissions."""
+    return Path.home() / ".local/share/jupyter/nbgrader_cache" / course
+
+
+def submit(
+    course: str, source: Path, cache: Path, is_strict: bool = True
+) -> tuple[Submission, list[str]]:
+    """Hands in the folder of an assignment. Also gives what it has left out."""
+    with submissions.unchanged_on_failure():
+        expected = notebooks_in(released(course, source.name))
+        files, skipped = submissions.gather(source, IGNORED)
+        missing = [each for each in expected if each not in files]
+        if missing and is_strict:
+            raise Failure(
+                f"{', '.join(missing)} is missing from {course}/{source.name}; "
+                "a notebook has to keep its name"
+            )
+        files[SECRET] = secrets.token_hex(64).encode()
+        stored = submissions.submit(course, source.name, files)
+    # A full home must not make a stored submission look like a failure.
+    with suppress(OSError):
+        entry = cache / f"{pwd.getpwuid(os.getuid()).pw_name}+{stored.path.name}"
+        entry.mkdir(parents=True)
+        for name in {each.partition("/")[0] for each in files}:
+            (entry / name).symlink_to(stored.path / name)
+        (entry / "timestamp.txt").write_text(f"{stored.at:{STAMP}}")
+    return stored, skipped + [f"{each}: it is missing" for each in missing]
+
+
+def feedback_of(course: str, name: str) -> dict[str, Path]:
+    """By notebook, the feedback that was returned last."""
+    own = submissions.folder_for(course, pwd.getpwuid(os.getuid()), is_own=True)
+    copies = [each.path for each in submissions.submissions_in(own, name)]
+    # Those of earlier releases have no receipt.
+    copies += [each for each in cache_of(course).glob("*+*+*") if each.name.split("+")[1] == name]
+    notebooks = [each.removesuffix(".ipynb") for each in notebooks_in(released(course, name))]
+    found = []
+    for secret in {(each / SECRET).read_bytes() for each in copies if (each / SECRET).is_file()}:
+        for notebook in notebooks:
+            digest = hashlib.md5(secret + notebook.encode()).hexdigest()
+            if (path := exchange_of(course) / "feedback" / f"{digest}.html").is_file():
+                found.append((path.stat().st_mtime, notebook, path))
+    return {notebook: path for _, notebook, path in sorted(found)}
+
+
+def list_assignments(request: Request) -> list[dict[str, object]]:
+    course = request["course"]
+    return [
+        {
+            "name": each.name,
+            "is_fetched": (Path.home() / course / each.name).is_dir(),
+            "feedback": sorted(feedback_of(course, each.name)),
+        }
+        for each in sorted((exchange_of(course) / "outbound").glob("[!.]*"))
+        if each.is_dir()
+    ]
+
+
+def fetch(request: Request) -> str:
+    """Adds the files that the student's copy lacks. Gives its path in the home."""
+    source = released(request["course"], request["name"])
+    path = Path(request["course"], source.name)
+    for folder, _, names in os.walk(source):
+        target = Path.home() / path / Path(folder).relative_to(source)
+        target.mkdir(parents=True, exist_ok=True)
+        for name in (each for each in names if not os.path.lexists(target / each)):
+            shutil.copyfile(Path(folder, name), target / name)
+    return str(path)
+
+
+def submit_from_page(request: Request) -> dict[str, object]:
+    course = request["course"]
+    source = Path.home() / course / released(course, request["name"]).name
+    stored, skipped = submit(course, source, cache_of(course))
+    return {"name": stored.name, "receipt": stored.receipt(), "skipped": skipped}
+
+
+def read_feedback(request: Request) -> str:
+    if not (path := feedback_of(request["course"], request["name"]).get(request["notebook"])):
+        raise Failure("there is no feedback on that notebook yet")
+    if path.stat().st_size > MAX_PAGE_BYTES:
+        raise Failure("the feedback is too large for this page; use Fetch Feedback in JupyterLab")
+    return path.read_text(errors="replace")
+
+
+def deadlines(request: Request) -> dict[str, float]:
+    """One student's, with extensions. The gate runs this with the group of the teachers."""
+    path = GROUPS / request["course"] / "teachers/gradebook.db"
+    if not path.is_file() or not path.stat().st_size:
+        return {}
+    query = """select a.name, a.duedate, s.extension from assignment a left join submitted_assignment s
+        on s.assignment_id = a.id and s.student_id = ? where a.duedate is not null"""
+    try:
+        with closing(sqlite3.connect(f"{path.as_uri()}?mode=rw", timeout=30, uri=True)) as book:
+            rows = book.execute(query, [request["student"]]).fetchall()
+    except sqlite3.Error as error:
+        raise Failure(f"the deadlines cannot be read: {error}") from error
+
+    def seconds(text: str | None) -> float:
+        """SQLAlchemy stores a duration as a time since 1970."""
+        return datetime.fromisoformat(text).replace(tzinfo=timezone.utc).timestamp() if text else 0
+
+    return {name: seconds(due) + seconds(extension) for name, due, extension in rows}
+
+
+ACTIONS = {
+    "assignments": list_assignments,
+    "fetch": fetch,
+    "submit": submit_from_page,
+    "feedback": read_feedback,
+    "deadlines": deadlines,
+}

@@ -1,0 +1,92 @@
+// cluster-os course add: a course's students, teachers, environment and hours, in one change.
+import { table } from '../../../agent/src/cli/common/table.ts'
+import { activeConfig } from '../../../agent/src/cli/config/config-apply.ts'
+import { refuseLosses, withServicesNamed } from '../../../agent/src/cli/config/config-check.ts'
+import { Uids } from '../../../agent/src/cli/config/uids.ts'
+import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
+import { refuseWrongSettings } from '../../../agent/src/cli/role-settings/check.ts'
+import type { UserFlags } from '../../../agent/src/cli/users/entries.ts'
+import { inState, listedRows, type Row } from '../../../agent/src/cli/users/import.ts'
+import { applyWithInvitations } from '../../../agent/src/cli/users/invitations.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { environmentEdit } from '../../environments/commands/env.ts'
+import { usage } from '../../environments/commands/operate.ts'
+import { type Edit, gradingEdit, hoursEdit } from './course-settings.ts'
+import { teacherRows } from './teachers.ts'
+
+interface CourseFlags extends UserFlags {
+  readonly teachers?: string
+  readonly environment?: string
+  readonly hours?: readonly string[]
+  readonly nodes?: string
+}
+
+/** It also names the environment, and with `-teachers` a group of at most 32 characters. */
+const NAME = /^(?!.*-teachers$)[a-z][a-z0-9_-]{0,22}$/
+const MAX_NAMED = 6
+const EXAMPLE = 'cluster-os course add physics class.csv --teachers ada@example.edu'
+
+function summaryOf(rows: readonly Row[]): string {
+  const parts = (['new', 'changed', 'unchanged'] as const).flatMap((state) => {
+    const names = inState(rows, state).map(({ name }) => name)
+    const shown = names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), '...'] : names
+    return names.length === 0 ? [] : [`${names.length} ${state} (${shown.join(', ')})`]
+  })
+  return parts.join('; ')
+}
+
+export async function command(
+  [, name, file]: readonly string[],
+  flags: CourseFlags,
+  context: CommandContext,
+): Promise<number> {
+  waitLimitMs(flags)
+  if (name === undefined || file === undefined) {
+    throw usage('course add needs a name and a class list', EXAMPLE)
+  }
+  if (!NAME.test(name)) {
+    throw usage(
+      `"${name}" is not a valid course name`,
+      'up to 23 lowercase letters, digits, - and _',
+    )
+  }
+  const view = await activeConfig(flags, context)
+  const uids = new Uids(view, flags, context)
+  // A node of an earlier release would refuse the whole configuration for this key.
+  const withNumbers = view.olderNodes?.length === 0
+  const listed = listedRows({ file, groups: [name], uids, withNumbers }, view, flags, context)
+  const teachers = teacherRows(name, flags.teachers ?? '', listed, uids, view)
+  const students = listed.filter(
+    (row) => !teachers.some(({ entry }) => entry.name === row.entry.name),
+  )
+  const edits: [string, Edit][] = [
+    ['hours', hoursEdit(name, flags, view)],
+    ['grading', gradingEdit(view)],
+  ]
+  const { environment, ...rest } = flags
+  if (environment !== undefined) {
+    const apply = await environmentEdit(name, environment, view, rest, context)
+    edits.unshift(['environment', { about: `${name}, from ${environment}`, apply }])
+  }
+  const lines = [
+    ['course', name],
+    ['students', summaryOf(students)],
+    ['teachers', summaryOf(teachers)],
+    ...edits.map(([label, { about }]) => [label, about]),
+  ]
+  context.write(`${table(lines.map((cells) => cells.map((each) => escapeLine(each))))}\n`)
+  if (!withNumbers)
+    context.writeError('student numbers are left out until every node is upgraded\n')
+  const complete = async (withUsers: string): Promise<string> => {
+    const edited = edits.reduce((text, [, { apply }]) => apply(text), withUsers)
+    const document = withServicesNamed(edited, view)
+    await refuseLosses(document, view, flags, context)
+    await refuseWrongSettings(document, view, flags, context)
+    if ((await activeConfig(flags, context)).version === view.version) return document
+    throw usage('the configuration has changed meanwhile', 'run the command again')
+  }
+  const rows = [...students, ...teachers]
+  const change = { invited: inState(rows, 'new'), others: inState(rows, 'changed'), uids, complete }
+  return applyWithInvitations(change, view, flags, context)
+}
