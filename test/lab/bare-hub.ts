@@ -13,8 +13,8 @@ hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Sma
 accounts.SETTINGS.write_text(json.dumps({"roles": [], "hub": hub}))
 pathlib.Path("/secret/settings.json").write_text(json.dumps(hub))`
 
-/** For the users that the node has now. Gives the hub's address. */
-export async function startBareHub(node: TestNode): Promise<string> {
+/** For the users that the node has now. Gives the hub's address. `flags`: for the hub. */
+export async function startBareHub(node: TestNode, flags = ''): Promise<string> {
   const files = await packedFor(['jupyterhub'])
   await copyPacked(
     node,
@@ -43,7 +43,7 @@ export async function startBareHub(node: TestNode): Promise<string> {
     systemctl start hub-gate.socket
     systemd-run --unit hub --uid hub --working-directory /state -E PATH=$prefix/bin:/usr/bin \\
       -E PYTHONPATH=/config $prefix/bin/jupyterhub -f /config/jupyterhub_config.py \\
-      --JupyterHub.hub_connect_url=http://127.0.0.1:8081`)
+      --JupyterHub.hub_connect_url=http://127.0.0.1:8081 ${flags}`)
   await untilThere(node, "curl -fsk --noproxy '*' https://127.0.0.1:8443/hub/health")
   return `https://${node.ipv4}:8443`
 }

@@ -4,7 +4,7 @@ import type { Browser, Page } from 'playwright-core'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { follow, linkOf, linksOf, PASSWORD, save } from './acceptance/students.ts'
-import { DEADLINE_MS } from './agents.ts'
+import { DEADLINE_MS, put } from './agents.ts'
 import { startBareHub } from './bare-hub.ts'
 import { openBrowser } from './browser.ts'
 import { Cluster } from './cluster.ts'
@@ -30,6 +30,7 @@ const USERS = `users:
 `
 const INVITED = 'ada colleague emmy lise otto olga boss rooted builder ruled'
 const PAGE = '/hub/class/physics'
+const SLOW_PROXY = '#!/bin/sh\nsleep 25; exec configurable-http-proxy "$@"\n'
 const FRESH = 'a fresh start'
 
 const lab = new ServicesLab()
@@ -64,7 +65,13 @@ test.before(async () => {
   await lab.cluster.join(...lab.nodes)
   lab.operator = await Environments.on(lab.node, lab.cluster)
   await lab.operator.operated(`config apply ${await lab.operator.write(USERS)}`)
-  await linksOf(lab, `invite ${INVITED} --url ${await startBareHub(lab.node)}`)
+  await put(lab.node, Buffer.from(SLOW_PROXY), '/usr/local/bin/slow-proxy')
+  await lab.node.read('chmod 755 /usr/local/bin/slow-proxy')
+  const url = await startBareHub(
+    lab.node,
+    '--ConfigurableHTTPProxy.command=/usr/local/bin/slow-proxy',
+  )
+  await linksOf(lab, `invite ${INVITED} --url ${url}`)
   browser = await openBrowser()
   teacher = await enter(await linkOf(lab, 'ada'))
   teacher.on('dialog', (dialog) => void dialog.accept())
@@ -72,6 +79,11 @@ test.before(async () => {
 test.after(async () => {
   await browser.close()
   await lab.cluster.started.remove()
+})
+
+test("the hub waits for a proxy that needs longer than JupyterHub's 10 s", async () => {
+  await lab.node.read("journalctl -u hub | grep 'Starting proxy'")
+  assert.equal((await teacher.request.get('/hub/health')).status(), 200)
 })
 
 test('a teacher sees her students, and a student sees no class', async () => {

@@ -41,6 +41,32 @@ test("hand-in: a user who joins later gets a folder, and keeps a file of the lin
   assert.equal(await lab.as('max', `touch ${folder}/a; cat algebra-shared`), 'mine')
 })
 
+test("moving in: old ids are kept, and a group, but no course, shares a member's repository", async () => {
+  const list = await lab.operator.write(
+    'username,uid,gid,group\ncat,1503,2100,optics\ndan,1504,2100,optics\n',
+  )
+  await lab.operator.operated(`user import ${list} --keep-ids --no-invite`)
+  await untilThere(lab.node, 'ls -d ~cat/optics-shared/common ~dan/optics-shared/common')
+  assert.equal(
+    await lab.as('dan', 'id -u; id -G; stat -c %g optics-shared/common'),
+    '1504\n1504 2100\n2100',
+  )
+  const commit = 'git -c user.name=a -c user.email=a@example.edu commit -q --allow-empty -m a'
+  await lab.as('cat', `cd optics-shared/common; git init -q --shared code; cd code; ${commit}`)
+  const code = '/shared/groups/optics/common/code'
+  await lab.as(
+    'dan',
+    `git clone -q ${code}; cd code; ${commit}; git push -q origin HEAD:dan; cd ${code}; ${commit}`,
+  )
+  await lab.as('otto', `git init -q ${PHYSICS}/common/code`)
+  for (const [user, folder] of [
+    ['ada', `${PHYSICS}/common/code`],
+    ['root', code],
+  ] as const) {
+    assert.match((await lab.tryAs(user, `git -C ${folder} status`)).stderr, /dubious ownership/)
+  }
+})
+
 test('nbgrader: one command switches it on', async () => {
   await lab.operator.operated('config enable nbgrader')
   assert.match(await lab.as('ada', 'nbgrader --version'), /nbgrader version/)

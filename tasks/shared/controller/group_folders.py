@@ -23,13 +23,19 @@ DONE = STATE / "group-folders-v2.json"
 RETRY_S = 60
 # The playbook includes it in Git's settings.
 HANDOUTS = Path(f"/etc/cluster-os-{NAME}-handouts.gitconfig")
+# The login profile makes it the system's settings of Git, for all but root.
+PROJECTS = Path(f"/etc/cluster-os-{NAME}-projects.gitconfig")
 
 
-def trust_handouts(view: View) -> None:
+def trust_repositories(view: View) -> None:
     """Git refuses another user's repository, and so would nbgitpuller."""
     courses = sorted(name for name in view.groups if name + TEACHERS in view.groups)
     lines = [f"  directory = {GROUPS / name}/handouts/*\n" for name in courses]
     write_file(HANDOUTS, "".join(["[safe]\n", *lines]), 0o644)
+    # Not in a course, where a student's repository could run a program as the teacher.
+    projects = sorted(e for e in view.groups if e not in courses and not e.endswith(TEACHERS))
+    lines = [f"  directory = {GROUPS / name}/common/*\n" for name in projects]
+    write_file(PROJECTS, "".join(["[include]\n  path = /etc/gitconfig\n[safe]\n", *lines]), 0o644)
 
 
 def wanted(view: View) -> dict[str, list[int]]:

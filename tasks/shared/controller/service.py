@@ -56,7 +56,7 @@ class Shared(Controller):
         leases.permit(not leases.blockers(cluster) and view.folder_leases)
         self.interval_s = 5 if is_eventful or units.is_outdated(view) else 30
         write_notices(view)
-        group_folders.trust_handouts(view)
+        group_folders.trust_repositories(view)
         # A new group of servers arrives before the playbook has written their new folder.
         folder = str(cluster.vars.get("shared_brick_folder", view.brick_folder))
         if not reason and not cluster.paused and (folder == view.brick_folder or "{" in folder):

@@ -63,6 +63,42 @@ test('a thousand users are one signed change, and the same list again changes no
   )
 })
 
+const OLD =
+  'username,uid,gid,group,office\ncat,1503,2100,optics,B12\ndan,1504,1504,dan,B14\neve,1505,2200,,'
+
+test("an old cluster's ids are kept on request, and a group's gid then stays", async () => {
+  const check = await call(importOf(OLD, '--no-invite --check'))
+  assert.match(check.stderr, /^ignored columns: uid, gid, group, office$/m)
+  assert.match(
+    await done(importOf(OLD, '--no-invite --keep-ids')),
+    /^cat .* optics .* 1503 +2100$/m,
+  )
+  const { users, text } = await active()
+  assert.deepEqual(
+    users.map(({ uid, groups }) => [uid, ...groups].join()),
+    ['1503,optics', '1504', '1505,group2200'],
+  )
+  assert.deepEqual(parseDesired(text, 'active').gids, { optics: 2100, group2200: 2200 })
+  assert.match(await done(importOf(OLD, '--no-invite --keep-ids')), /already active/)
+  const set = `config set gids.optics 2300 --no-wait --socket ${agent.socket} ${WITH}`
+  assert.match((await failed(set)).message, /optics has the gid 2100, not 2300/)
+  for (const [row, error] of [
+    ['fay,500,500,', /kept for the system/],
+    ['fay,,,', /needs a uid/],
+    ['fay,1503,1503,', /that of cat/],
+    ['cat,1600,2100,', /already has the uid 1503/],
+    ['fay,1600,1504,', /the uid of dan/],
+    ['fay,1600,2100,lasers', /that of the group optics/],
+    ['fay,1600,2400,optics', /already has the gid 2100/],
+  ] as const) {
+    const { stderr } = await call(
+      importOf(`username,uid,gid,group\n${row}`, '--no-invite --keep-ids'),
+    )
+    assert.match(stderr, error)
+  }
+  assert.equal((await active()).text, text)
+})
+
 test('only a private file has the links, and no cell of it is a formula', async () => {
   const printed = await done(importOf('Login,Name,Email\nno,"=1+1;@A1 ""x""",-a@example.edu'))
   const [, row = ''] = readFileSync(at('links.csv'), 'utf8').split('\r\n')

@@ -125,6 +125,7 @@ export const CLUSTER_OPTIONS = {
     ['--expires <day>', 'add, import: the last day of the account, as 2027-06-30, or never'],
     ['--group <names>', 'import: add everybody to these groups, a,b'],
     ['--prefix <letters>', 'import: goes before a student number (s)'],
+    ['--keep-ids', "import: take the list's columns uid, gid and group, as for an old cluster"],
     ['--no-invite', 'import: create no invitations'],
     ['--out <file>', 'import, invite: the CSV file for the links (beside the operator key)'],
     ['--force', 'import, invite: replace that file; purge: do not ask'],

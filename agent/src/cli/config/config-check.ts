@@ -15,6 +15,7 @@ import {
   withServices,
 } from '../../cluster/config/document.ts'
 import { withEntries } from '../../cluster/config/edit.ts'
+import { gidOf } from '../../cluster/config/users.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
 import { MAX_ROLES } from '../../cluster/protocol/election.ts'
 import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
@@ -39,6 +40,7 @@ export async function refuseLosses(
   for (const role of roles) refuseLowerFloor(role, view)
   const active = parseDesired(view.documents.at(-1)?.text ?? '', 'the active configuration')
   refuseUserChanges(wanted, active)
+  refuseGidChanges(wanted, active, view)
   refuseDisplaced(wanted, view)
   refuseForOlderNodes(wanted, active, view)
   const before = runBy(active)
@@ -73,6 +75,28 @@ function refuseUserChanges(wanted: Desired, active: Desired): void {
       hint: `write "uid: ${kept}": the user's files belong to it`,
     })
   }
+}
+
+const groupsOf = ({ users = [] }: Desired): Set<string> =>
+  new Set(users.flatMap(({ groups }) => groups))
+
+/** Files belong to a gid too, and the nodes keep a group as they have created it. */
+function refuseGidChanges(wanted: Desired, active: Desired, { olderNodes = [] }: ConfigView): void {
+  for (const name of groupsOf(wanted).intersection(groupsOf(active))) {
+    const [kept, gid] = [gidOf(name, active.gids), gidOf(name, wanted.gids)]
+    if (kept === gid) continue
+    throw new ClusterError('DESIRED', `the group ${name} has the gid ${kept}, not ${gid}`, {
+      hint: 'its files belong to that gid; for another, make a group of another name',
+    })
+  }
+  if (wanted.gids === undefined || olderNodes.length === 0) return
+  throw new ClusterError(
+    'DESIRED',
+    `gids needs a newer release on ${escapeLine(olderNodes.join(', '))}`,
+    {
+      hint: 'switch them on and run cluster-os upgrade, or remove them',
+    },
+  )
 }
 
 /**

@@ -11,6 +11,8 @@ export interface Person {
   readonly email: string
   /** The student number, or empty. */
   readonly number: string
+  /** Of an old cluster. They are read only on request, and are empty otherwise. */
+  readonly ids: { readonly uid: string; readonly gid: string; readonly group: string }
   /** The list gives no login name. */
   readonly isDerived: boolean
 }
@@ -41,9 +43,18 @@ const COLUMNS = {
   'first name': /^(?:first(?:name)?|givenname|forename|vorname|prenom|nombre)$/,
   'last name': /^(?:last(?:name)?|surname|familyname|nachname|nom(?:defamille)?|apellidos?)$/,
 }
-type Column = keyof typeof COLUMNS
+/** A class list may have these headings with other meanings. */
+const WITH_IDS = {
+  ...COLUMNS,
+  uid: /^(?:uid(?:number)?|userid)$/,
+  gid: /^(?:gid(?:number)?|groupid)$/,
+  group: /^(?:primary)?group(?:name)?$/,
+}
+type Column = keyof typeof WITH_IDS
+type Headings = Partial<typeof WITH_IDS>
 const IDENTIFYING: readonly Column[] = ['login', 'email', 'student number']
 const MAX_TITLE_ROWS = 50
+const MAX_IGNORED = 20
 const MAX_ROWS = 5000
 const MAX_CELLS = 500_000
 /** What spreadsheets put into a cell that has no value, or below the last row. */
@@ -60,10 +71,10 @@ const lettersOf = (cell: string): string =>
     .toLowerCase()
     .replaceAll(/[^a-z]/g, '')
 
-const columnsOf = ({ cells }: Row): (Column | undefined)[] =>
+const columnsOf = ({ cells }: Row, headings: Headings): (Column | undefined)[] =>
   cells.map((cell) =>
-    (Object.keys(COLUMNS) as Column[]).find(
-      (column) => !/[\d@]/.test(cell) && COLUMNS[column].test(lettersOf(cell)),
+    (Object.keys(headings) as Column[]).find(
+      (column) => !/[\d@]/.test(cell) && headings[column]?.test(lettersOf(cell)),
     ),
   )
 
@@ -120,16 +131,20 @@ function addressTableOf(read: ReturnType<typeof rowsOf>) {
 }
 
 /** The header is the row with the most known headings, by whichever delimiter gives the most. */
-function tableOf(text: string, file: string) {
+function tableOf(text: string, file: string, headings: Headings) {
   const readings = [',', ';', '\t'].map((delimiter) => rowsOf(text, delimiter))
   const candidates = readings.flatMap((read) =>
     read.rows.slice(0, MAX_TITLE_ROWS).flatMap((header) => {
-      const columns = columnsOf(header)
+      const columns = columnsOf(header, headings)
       const isHeader = IDENTIFYING.some((column) => columns.includes(column))
       const used = columns.flatMap((column, at) =>
         column ? [`${column} from "${header.cells[at]}"`] : [],
       )
       const notes = [`line ${header.line} is the header: ${used.join(', ')}`]
+      const ignored = header.cells.filter((cell, at) => cell !== '' && !columns[at])
+      const more = ignored.length > MAX_IGNORED ? ` and ${ignored.length - MAX_IGNORED} more` : ''
+      if (ignored.length > 0)
+        notes.push(`ignored columns: ${ignored.slice(0, MAX_IGNORED).join(', ')}${more}`)
       return isHeader ? [{ ...read, header, columns, notes, known: used.length }] : []
     }),
   )
@@ -168,7 +183,8 @@ function personOf(line: number, cell: (of: Column) => string, prefix: string): P
     return 'the name must be one line of up to 200 characters, without a colon'
   const number = cell('student number').replace(/^'/, '')
   const isDerived = cell('login') === '' || given.includes('@')
-  return { line, name, comment, email, number, isDerived }
+  const ids = { uid: cell('uid'), gid: cell('gid'), group: cell('group') }
+  return { line, name, comment, email, number, ids, isDerived }
 }
 
 /** By its label, or by its number. `sum`: of the numbers of the people above it. */
@@ -203,8 +219,17 @@ function plainText(decoded: string, file: string): string {
 }
 
 /** `decoded`: as `decodeText` gives it. `prefix` goes before a name that starts with a digit. */
-export function readClassList(decoded: string, file: string, prefix: string): ClassList {
-  const { rows, header, columns, brokenAt, notes } = tableOf(plainText(decoded, file), file)
+export function readClassList(
+  decoded: string,
+  file: string,
+  prefix: string,
+  withIds = false,
+): ClassList {
+  const { rows, header, columns, brokenAt, notes } = tableOf(
+    plainText(decoded, file),
+    file,
+    withIds ? WITH_IDS : COLUMNS,
+  )
   const isWindows = hasRawBytes(decoded)
   if (isWindows) notes.push('the file is not UTF-8, and was read as Windows-1252')
   const problems: Problem[] = brokenAt === undefined ? [] : [[brokenAt, 'its quotes do not match']]

@@ -18,6 +18,7 @@ export interface UserFlags extends ConfigFlags {
   readonly sshKey?: string
   readonly askUserPassword?: boolean
   readonly userPasswordFile?: string
+  readonly keepIds?: boolean
   readonly prefix?: string
   readonly invite?: boolean
   readonly validFor?: string
@@ -34,8 +35,9 @@ const SOURCE = 'the configuration'
 
 const textOf = (view: ConfigView): string => view.documents.at(-1)?.text ?? ''
 
-export const usersOf = (view: ConfigView): readonly User[] =>
-  parseDesired(textOf(view), SOURCE).users ?? []
+export const desiredOf = (view: ConfigView): Desired => parseDesired(textOf(view), SOURCE)
+
+export const usersOf = (view: ConfigView): readonly User[] => desiredOf(view).users ?? []
 
 function lineOf(entry: Entry): string {
   const { name: _, ...fields } = entry

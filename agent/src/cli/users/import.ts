@@ -1,5 +1,6 @@
 // cluster-os user import: the accounts of a class list, in one change.
 import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { withEntries } from '../../cluster/config/edit.ts'
 import { hasExpired, STUDENT_NUMBER, type User, uidFor } from '../../cluster/config/users.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
@@ -7,10 +8,12 @@ import { ClusterError } from '../../shared/errors.ts'
 import { readShortText } from '../../shared/sys/files.ts'
 import { nowS } from '../common/operator-keys.ts'
 import { table } from '../common/table.ts'
+import { refuseLosses } from '../config/config-check.ts'
 import { Uids } from '../config/uids.ts'
 import { type Person, type Problem, readClassList } from './class-list.ts'
-import { checkEntry, type Entry, lastDayOf, type UserFlags, usersOf } from './entries.ts'
+import { checkEntry, desiredOf, type Entry, lastDayOf, type UserFlags, usersOf } from './entries.ts'
 import { applyWithInvitations } from './invitations.ts'
+import { OldGroups, type OldIds } from './old-ids.ts'
 
 const MAX_BYTES = 4 * 2 ** 20
 /** Accounts and groups of the system that an address may well begin with. */
@@ -43,11 +46,12 @@ export function conflictOf(
 
 function readPeople(
   file: string,
-  users: readonly User[],
+  view: ConfigView,
   groups: readonly string[],
-  { prefix = 's' }: UserFlags,
+  { prefix = 's', keepIds = false }: UserFlags,
   context: CommandContext,
-): readonly Person[] {
+): readonly (Person & { readonly old?: OldIds })[] {
+  const { users = [], gids = {} } = desiredOf(view)
   checkEntry({ name: prefix, uid: uidFor(prefix), groups })
   const text = readShortText(file, MAX_BYTES)
   if (text === undefined) {
@@ -55,15 +59,22 @@ function readPeople(
       hint: 'save the list as CSV',
     })
   }
-  const { people, notes, problems } = readClassList(text, file, prefix)
+  const { people, notes, problems } = readClassList(text, file, prefix, keepIds)
   for (const note of notes) context.writeError(`${escapeLine(note)}\n`)
   const taken = takenNames(users, groups)
-  const conflicts = people.flatMap((person): Problem[] => {
-    const message = conflictOf(person, users, taken)
-    return message === undefined ? [] : [[person.line, message]]
+  const oldGroups = keepIds ? new OldGroups(users, gids, people) : undefined
+  const conflicts: Problem[] = []
+  const read = people.map((person) => {
+    const old = oldGroups?.idsOf(
+      person,
+      users.find(({ name }) => name === person.name),
+    )
+    const message = conflictOf(person, users, taken) ?? (typeof old === 'string' ? old : undefined)
+    if (message !== undefined) conflicts.push([person.line, message])
+    return typeof old === 'object' ? { ...person, old } : person
   })
   const all = [...problems, ...conflicts].toSorted(([a], [b]) => a - b)
-  if (all.length === 0) return people
+  if (all.length === 0) return read
   for (const [line, message] of all)
     context.writeError(`${escapeLine(`${file}:${line}: ${message}`)}\n`)
   throw new ClusterError('USAGE', `${file} cannot be imported, and nothing was changed`, {
@@ -74,6 +85,7 @@ function readPeople(
 export interface Row {
   readonly entry: Entry
   readonly state: 'new' | 'changed' | 'unchanged'
+  readonly old?: OldIds | undefined
 }
 
 export function rowOf(entry: Entry, before: User | undefined): Row {
@@ -100,18 +112,20 @@ export function listedRows(
   context: CommandContext,
 ): Row[] {
   const users = usersOf(view)
-  const rows = readPeople(file, users, groups, flags, context).map((person) => {
-    const { name, comment, email, number } = person
+  const rows = readPeople(file, view, groups, flags, context).map((person) => {
+    const { name, comment, email, number, old } = person
     const before = users.find((user) => user.name === name)
-    const uid = before?.uid ?? uids.allocate(name)
+    const uid = before?.uid ?? old?.uid ?? uids.allocate(name)
     const listed = {
       comment: before?.comment || comment,
       email: before?.email ?? (email || undefined),
-      groups: [...new Set([...(before?.groups ?? []), ...groups])],
+      groups: [
+        ...new Set([...(before?.groups ?? []), ...(old?.group ? [old.group.name] : []), ...groups]),
+      ],
       expires: lastDayOf(flags, before),
       ...(withNumbers && STUDENT_NUMBER.test(number) && { student_number: number }),
     }
-    return rowOf({ ...before, name, uid, ...listed }, before)
+    return { ...rowOf({ ...before, name, uid, ...listed }, before), old }
   })
   if (!inState(rows, 'new').some((entry) => hasExpired(entry, nowS()))) return rows
   throw new ClusterError(
@@ -132,14 +146,19 @@ export async function importUsers(
   const groups = [flags.group, flags.groups].join(',').split(',').filter(Boolean)
   const uids = new Uids(view, flags, context)
   const rows = listedRows({ file, groups, uids }, view, flags, context)
-  const cells = rows.map(({ entry: { name, comment, email, groups, expires }, state }) =>
-    [name, state, comment, email, groups?.join(','), expires].map((each) =>
-      escapeLine(each || '-'),
-    ),
+  const cells = rows.map(({ entry: { name, comment, email, groups, expires }, state, old }) =>
+    [
+      name,
+      state,
+      comment,
+      email,
+      groups?.join(','),
+      expires,
+      ...(old ? [`${old.uid}`, `${old.group?.gid ?? ''}`] : []),
+    ].map((each) => escapeLine(each || '-')),
   )
-  context.write(
-    `${table([['LOGIN', 'ACCOUNT', 'NAME', 'EMAIL', 'GROUPS', 'EXPIRES'], ...cells])}\n`,
-  )
+  const head = `LOGIN ACCOUNT NAME EMAIL GROUPS EXPIRES${flags.keepIds ? ' UID GID' : ''}`
+  context.write(`${table([head.split(' '), ...cells])}\n`)
   const [added, changed] = [inState(rows, 'new'), inState(rows, 'changed')]
   context.write(
     `${added.length} new, ${changed.length} changed, ${inState(rows, 'unchanged').length} unchanged\n`,
@@ -148,5 +167,14 @@ export async function importUsers(
     flags.invite === false
       ? { invited: [], others: [...added, ...changed] }
       : { invited: added, others: changed }
-  return applyWithInvitations({ ...change, uids }, view, flags, context)
+  const gids = new Map(
+    rows.flatMap(({ old }) => (old?.group?.isNew ? [[old.group.name, `${old.group.gid}`]] : [])),
+  )
+  const complete = async (text: string): Promise<string> => {
+    if (gids.size === 0) return text
+    const document = withEntries(text, 'gids', gids)
+    await refuseLosses(document, view, flags, context)
+    return document
+  }
+  return applyWithInvitations({ ...change, uids, complete }, view, flags, context)
 }

@@ -33,7 +33,7 @@ const flagsOf = (names: string, ...actions: string[]) =>
 const OWN_FLAGS = Object.fromEntries([
   ...flagsOf('uid comment email shell sshKey askUserPassword userPasswordFile', 'add'),
   ...flagsOf('groups expires samePerson', 'add', 'import'),
-  ...flagsOf('group prefix noInvite', 'import'),
+  ...flagsOf('group prefix noInvite keepIds', 'import'),
   ...flagsOf('validFor url out', 'import', 'invite'),
   ...flagsOf('force', 'import', 'invite', 'purge'),
   ...flagsOf('archive', 'purge'),

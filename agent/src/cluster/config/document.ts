@@ -13,7 +13,7 @@ import { type Groups, groupReference, readGroups } from './groups.ts'
 import { bad, entriesOf, matching, namesOf, readKeys } from './readers.ts'
 import { type RemovedUsers, readRemoved } from './removed-users.ts'
 import { readSealed } from './sealed.ts'
-import { readUsers, type User } from './users.ts'
+import { readGids, readUsers, type User } from './users.ts'
 
 export interface DesiredRole {
   readonly name: string
@@ -43,6 +43,8 @@ export interface Desired {
   readonly vars: Readonly<Record<string, unknown>>
   readonly groups?: Groups
   readonly users?: readonly User[]
+  /** Of groups of users, by name. Any other group's follows from its name. */
+  readonly gids?: Readonly<Record<string, number>>
   readonly removedUsers?: RemovedUsers
   /** The services that the cluster was created with. */
   readonly initialRoles?: readonly string[]
@@ -80,6 +82,7 @@ export function parseDesired(text: string, file: string): Desired {
     vars: readVars,
     groups: () => groups,
     users: readUsers,
+    gids: readGids,
   })
   const roles = new Map([...builtIn, ...(said.roles ?? [])])
   const removedUsers = readRemoved(text)

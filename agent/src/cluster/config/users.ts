@@ -3,7 +3,16 @@
 import { createHash } from 'node:crypto'
 import type { MappingEntry } from '../../shared/yaml/node.ts'
 import { SSH_KEY } from '../identity/files/seed-file.ts'
-import { bad, between, entriesOf, listOf, matching, type Reader, readKeys } from './readers.ts'
+import {
+  bad,
+  between,
+  entriesOf,
+  listOf,
+  matching,
+  namesOf,
+  type Reader,
+  readKeys,
+} from './readers.ts'
 import { readSealed } from './sealed.ts'
 
 export interface User {
@@ -61,10 +70,20 @@ export function uidFor(name: string, taken: readonly number[] = []): number {
 /** The gid for a shared group that a node does not have yet. */
 export const gidFor = (name: string): number => GIDS.first + (hashOf(name) % GIDS.count)
 
+/** `gids`: those that the configuration fixes. */
+export const gidOf = (name: string, gids: Readonly<Record<string, number>> = {}): number =>
+  (Object.hasOwn(gids, name) ? gids[name] : undefined) ?? gidFor(name)
+
 const readName = matching(
   LOGIN_NAME,
   'a lowercase letter, then lowercase letters, digits, dots, dashes and underscores, at most 32',
 )
+
+export const readGids: Reader<Record<string, number>> = (node, what) => {
+  const gids = namesOf(readName, between(1000, 2 ** 31 - 1))(node, what)
+  if (new Set(Object.values(gids)).size === Object.keys(gids).length) return gids
+  throw bad(node.at, 'two groups have the same gid')
+}
 
 function readUser({ key, value }: MappingEntry): User {
   const name = readName(key, 'the name of a user')

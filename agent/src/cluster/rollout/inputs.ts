@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import type { Desired } from '../config/document.ts'
 import { uidsByName } from '../config/removed-users.ts'
 import { openValue } from '../config/sealed.ts'
-import { gidFor, uidFor } from '../config/users.ts'
+import { gidOf, uidFor } from '../config/users.ts'
 import type { KnownNode } from '../placement/directory.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, serviceName } from '../placement/placement.ts'
@@ -216,7 +216,7 @@ function listUsers({ desired, open }: LocalView) {
     ...user,
     former_uids: formerUids(user.name),
     ssh_keys: keys,
-    groups: groups.map((name) => ({ name, gid: gidFor(name) })),
+    groups: groups.map((name) => ({ name, gid: gidOf(name, desired.gids) })),
     password: (password && open(password)) ?? '',
   }))
 }
