@@ -1,6 +1,8 @@
 """Checks what a user has typed into the hub. The messages are shown to that user."""
 
 import ctypes
+import re
+from base64 import b64decode
 
 from cluster_os.system import Failure, succeeds
 from guessable import weakness
@@ -8,6 +10,7 @@ from store import HASH, SSH_KEY
 
 MIN_PASSWORD = 8
 MAX_PASSWORD_BYTES = 256
+SSH2_BLOCK = re.compile(r"-+ ?BEGIN SSH2 PUBLIC KEY ?-+\n(.*)\n-+ ?END SSH2 PUBLIC KEY ?-+", re.S)
 
 
 def hash_of(password: str, name: str) -> str:
@@ -34,6 +37,19 @@ def hash_of(password: str, name: str) -> str:
     return hashed
 
 
+def openssh_form(text: str) -> str:
+    """Turns the block that PuTTYgen saves (RFC 4716) into a line. Other text stays as it is."""
+    found = SSH2_BLOCK.fullmatch("\n".join(line.strip() for line in text.strip().splitlines()))
+    if found is None:
+        return text
+    body = "".join(line for line in found[1].replace("\\\n", "").split("\n") if ":" not in line)
+    try:
+        blob = b64decode(body, validate=True)
+        return f"{blob[4 : 4 + int.from_bytes(blob[:4], 'big')].decode('ascii')} {body}"
+    except ValueError:
+        return text
+
+
 def ssh_key_of(text: str) -> str | None:
     """Without its comment; None for an empty field."""
     if not text.strip():
@@ -42,6 +58,7 @@ def ssh_key_of(text: str) -> str | None:
         raise Failure(
             "That is a private key. Keep it secret, and paste the file that ends in .pub."
         )
+    text = openssh_form(text)
     key = " ".join(text.split()[:2])
     if SSH_KEY.fullmatch(key) and "\n" not in text.strip():
         if succeeds("ssh-keygen", "-lf", "-", stdin=key):

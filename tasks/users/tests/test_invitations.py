@@ -67,6 +67,15 @@ def test_a_bad_key_is_refused(text):
         ssh_key_of(text)
 
 
+def test_a_key_is_read_as_putty_saves_it():
+    blob = "AAAAC3NzaC1lZDI1NTE5AAAAIAcH" + "BwcH" * 10
+    lines = ["---- BEGIN SSH2 PUBLIC KEY ----", 'Comment: "a \\', 'b"', blob[:64], blob[64:]]
+    text = "\r\n".join([*lines, "---- END SSH2 PUBLIC KEY ----", ""])
+    assert ssh_key_of(text) == f"ssh-ed25519 {blob}"
+    with pytest.raises(Failure, match=r"\.pub"):
+        ssh_key_of(text.replace(blob[:64], "?"))
+
+
 def test_a_teachers_link_works_on_another_node_until_it_expires(logins, monkeypatch):
     logins.accounts = [ann := replace(ANN, password="$6$x", invitation="")]
     token, stored = new_link()
