@@ -177,7 +177,7 @@ test('an answer shows its formulas and plots, and runs no script', async () => {
   const asked: string[] = []
   marie.context().on('request', (each) => asked.push(each.url()))
   for (const cell of [QUESTION, 'sum_of_squares_application']) {
-    await marie.goto(markingOf(cell))
+    assert.equal((await marie.goto(markingOf(cell)))?.status(), 200)
     const answer = row(marie, 'c02').frameLocator('iframe')
     assert.match(await answer.locator('body').innerText(), /Mine/)
     assert.equal(

@@ -50,7 +50,7 @@ class MarkingHandler(CoursePage):
     async def get(self, course: str, name: str) -> None:
         asked = self.fields("notebook", "cell", "start")
         page = await self.need(course, "answers", name=name, **asked)
-        await self.show("marking.html", course=course, name=name, **page)
+        await self.show("marking.html", course=course, assignment=name, **page)
 
     @web.authenticated
     async def post(self, course: str, name: str) -> None:

@@ -15,6 +15,7 @@ from cluster_os.system import Failure
 from cluster_os.times import in_local_zone, parse_time, shown
 from nbgrader.api import Gradebook
 from nbgrader.coursedir import CourseDirectory
+from sqlalchemy import text
 from traitlets.config import Config, PyFileConfigLoader
 
 from . import book as gradebook
@@ -38,8 +39,8 @@ def course_directory(course: str) -> Any:
     return CourseDirectory(config=config)
 
 
-def typed_time(text: str) -> datetime | None:
-    return gradebook.in_book(parse_time(text)) if text.strip() else None
+def typed_time(typed: str) -> datetime | None:
+    return gradebook.in_book(parse_time(typed)) if typed.strip() else None
 
 
 class Teacher:
@@ -57,6 +58,13 @@ class Teacher:
         if self._folder("source", name := name_of(self.request)).is_dir():
             return self.book.update_or_create_assignment(name)
         return gradebook.assignment_named(self.book, name)
+
+    def _entry_to_read(self) -> Any:
+        """In one transaction, as each statement outside one takes several round trips for its lock."""
+        entry = self._entry()
+        if self.book.engine.name == "sqlite":
+            self.book.db.execute(text("begin"))
+        return entry
 
     def _summary(self, name: str, entry: Any) -> dict[str, object]:
         due = entry and entry.duedate
@@ -77,7 +85,7 @@ class Teacher:
         return [self._summary(name, entries.get(name)) for name in names if NAME.fullmatch(name)]
 
     def assignment(self) -> dict[str, object]:
-        entry = self._entry()
+        entry = self._entry_to_read()
         names = {each.pw_name: each.pw_gecos for each in students_of(self.course)}
         rows = [
             {key: getattr(each, key) for key in ("login", "state", "score", "notes", "is_late")}
@@ -153,7 +161,7 @@ class Teacher:
         return [f"{name} is released.", *warnings]
 
     def answers(self) -> dict[str, Any]:
-        return marking.answers(self.coursedir, self.book, self._entry(), self.request)
+        return marking.answers(self.coursedir, self.book, self._entry_to_read(), self.request)
 
     def mark(self) -> dict[str, Any]:
         return marking.save(self.book, self.request)

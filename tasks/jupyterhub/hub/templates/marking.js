@@ -1,6 +1,8 @@
 // Saves each mark as it is typed, one request at a time, and moves on by keyboard.
 const forms = [...document.querySelectorAll('form[data-student]')]
 const unsaved = new Set()
+// By form, what its last save had. Enter also causes a change event.
+const asked = new Map()
 let queue = Promise.resolve()
 
 const typed = (form) => JSON.stringify([form.points.value, form.comment.value])
@@ -28,6 +30,7 @@ const send = async (form) => {
 }
 
 const save = (form) => {
+  asked.set(form, typed(form))
   unsaved.add(form)
   report(form, 'Saving…')
   const failure = 'Not saved: the hub did not answer. Enter tries again.'
@@ -43,7 +46,7 @@ const goTo = (form) => {
 
 for (const [at, form] of forms.entries()) {
   form.addEventListener('input', () => unsaved.add(form))
-  form.addEventListener('change', () => save(form))
+  form.addEventListener('change', () => asked.get(form) !== typed(form) && save(form))
   form.addEventListener('keydown', (event) => {
     const isNewLine = event.shiftKey && event.target === form.comment
     if (event.key !== 'Enter' || isNewLine || event.isComposing) return
