@@ -266,7 +266,8 @@ test("a student and another course's teacher are refused every route of a teache
   const gets = [
     CLASS,
     PAGE,
-    `${PAGE}/preview`, `${PAGE}/progress`,
+    `${PAGE}/preview`,
+    `${PAGE}/progress`,
     markingOf(QUESTION),
     ...['moodle', 'canvas', 'details'].map((each) => `${CLASS}/marks/${each}.csv`),
   ]

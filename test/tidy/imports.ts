@@ -72,13 +72,7 @@ export function buildFolders(files: readonly SourceFile[]): Finding[] {
 /** These are also a layer, a key of the configuration and a folder: only use as a role counts. */
 const ORDINARY_WORDS = ['shared', 'users', 'tools', 'backup', 'system', 'nvidia']
 
-/** The roles under `after` in the role.yml of a service's file. */
-function rolesBefore(path: string, files: readonly SourceFile[]): string[] {
-  const role = files.find((each) => each.path === `${path.split('/', 2).join('/')}/role.yml`)
-  return /^after: \[(.*)\]$/m.exec(role?.text ?? '')?.[1]?.split(', ') ?? []
-}
-
-/** agent/src names no built-in service outside released.ts. A service imports only those that it runs after. */
+/** agent/src names no built-in service outside released.ts, and no service imports another. */
 export function serviceNames(files: readonly SourceFile[]): Finding[] {
   const names = files.flatMap(({ path }) => /^tasks\/([^/]+)\/role\.yml$/.exec(path)?.[1] ?? [])
   const asRole = String.raw`(?:tasks/|role === '|roles\.\w+\('|'roles', ')`
@@ -87,12 +81,9 @@ export function serviceNames(files: readonly SourceFile[]): Finding[] {
   return files.filter(inAgent).flatMap(({ path, text }) => {
     if (path === 'agent/src/cluster/services/released.ts') return []
     const pattern = path.startsWith('tasks/') ? /'\.\.\/\.\.\/\w.*\.ts'/ : named
-    const allowed = path.startsWith('tasks/') ? rolesBefore(path, files) : []
     return text.split('\n').flatMap((line, at) => {
       const [found] = pattern.exec(line) ?? []
-      return found && !allowed.includes(found.split('/')[2] ?? '')
-        ? [{ path, line: at + 1, message: `names a service: ${found}` }]
-        : []
+      return found ? [{ path, line: at + 1, message: `names a service: ${found}` }] : []
     })
   })
 }

@@ -1,5 +1,6 @@
 // The commands that roles add with `commands` in role.yml: docs/extend/hooks.md.
 import { resolve } from 'node:path'
+import type { ConfigView } from '../cluster/config/active-config.ts'
 import { SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
 import type { CommandSpec } from '../cluster/services/service-keys.ts'
 import type { CommandContext } from '../engine/api/context.ts'
@@ -16,6 +17,14 @@ export type RoleCommand = CommandSpec & { readonly role: string }
 
 interface Bundled {
   command(words: readonly string[], flags: object, context: CommandContext): Promise<number>
+  /** Its `add NAME FILE` within another command's change. Gives the edit of that document. */
+  readonly addAsPart?: (
+    name: string,
+    file: string,
+    view: ConfigView,
+    flags: object,
+    context: CommandContext,
+  ) => Promise<(document: string) => string>
 }
 
 /** Help and completion must not hang with the agent. */

@@ -64,8 +64,8 @@ export async function command(
   return operate({ kind: ENVIRONMENT, act, name: name ?? '', add }, flags, context)
 }
 
-/** For `course add`. With --check it only reads the file, and the edit changes nothing. */
-export async function environmentEdit(
+/** With --check it only reads the file, and the edit changes nothing. */
+export async function addAsPart(
   name: string,
   file: string,
   view: ConfigView,

@@ -34,6 +34,9 @@ def runs_code(step: Any) -> bool:
 
 
 class JobAutograde(Autograde):
+    assignments: dict[str, list[str]]
+    autograde_preprocessors: list[Any]
+
     def convert_notebooks(self) -> None:
         # --no-execute
         if not Execute(parent=self).enabled:

@@ -26,7 +26,6 @@ from .scratch import scratch_folder
 from .student import exchange_of, notebooks_in
 
 
-
 def course_directory(course: str) -> Any:
     """With the teachers' own settings, as the commands have it."""
     root, config = gradebook.teachers_folder(course), Config()

@@ -2,7 +2,7 @@
 import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
 import { activeDesired } from '../../../agent/src/cli/role-settings/load.ts'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
-import { usage } from '../../environments/commands/operate.ts'
+import { usage } from './usage.ts'
 
 export interface Edit {
   /** For the summary. */

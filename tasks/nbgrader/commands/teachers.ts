@@ -4,7 +4,7 @@ import { type Person, readClassList } from '../../../agent/src/cli/users/class-l
 import { type Entry, usersOf } from '../../../agent/src/cli/users/entries.ts'
 import { conflictOf, type Row, rowOf, takenNames } from '../../../agent/src/cli/users/import.ts'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
-import { usage } from '../../environments/commands/operate.ts'
+import { usage } from './usage.ts'
 
 const refusal = (word: string, problem: string) =>
   usage(`--teachers ${word}: ${problem}`, 'give a login name or an e-mail address')

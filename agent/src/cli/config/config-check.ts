@@ -82,7 +82,8 @@ const groupsOf = ({ users = [] }: Desired): Set<string> =>
 
 /** Files belong to a gid too, and the nodes keep a group as they have created it. */
 function refuseGidChanges(wanted: Desired, active: Desired, { olderNodes = [] }: ConfigView): void {
-  for (const name of groupsOf(wanted).intersection(groupsOf(active))) {
+  const present = groupsOf(active)
+  for (const name of [...groupsOf(wanted)].filter((each) => present.has(each))) {
     const [kept, gid] = [gidOf(name, active.gids), gidOf(name, wanted.gids)]
     if (kept === gid) continue
     throw new ClusterError('DESIRED', `the group ${name} has the gid ${kept}, not ${gid}`, {
