@@ -44,6 +44,7 @@ export const RELEASED = {
     slurm_private_tmp: 'to give each job its own /tmp, while no job runs',
   },
   helpGroups: {
+    'Job history': ['accounting'],
     'Network boot': ['netboot'],
     'Backups and alerts': ['backup', 'monitoring'],
     Kubernetes: ['kubeconfig', 'kubernetes', 'image'],
