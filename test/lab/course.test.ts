@@ -56,7 +56,7 @@ test("moving in: old ids are kept, and a group, but no course, shares a member's
   const code = '/shared/groups/optics/common/code'
   await lab.as(
     'dan',
-    `git clone -q ${code}; cd code; ${commit}; git push -q origin HEAD:dan; cd ${code}; ${commit}`,
+    `git clone -q ${code}; cd code; ${commit}; git push -q origin HEAD:dan; git -C ${code} status`,
   )
   await lab.as('otto', `git init -q ${PHYSICS}/common/code`)
   for (const [user, folder] of [
