@@ -12,6 +12,7 @@ import reservations
 import slurm
 import timetable
 from cluster_os.system import Failure, invocation, read_json, read_text, write_file
+from cluster_os.times import local_zone
 from cluster_os.view import Values, View
 from lesson_jobs import members_of
 from slurm import NodeState
@@ -71,7 +72,7 @@ class Rooms:
         """On every node."""
         entries, now = read_json(timetable.FILE) or [], time.time()
         groups = groups_of(view, {view.me.name})
-        if needed_nodes(timetable.periods_of(entries, groups, now, timetable.local_zone()), now):
+        if needed_nodes(timetable.periods_of(entries, groups, now, local_zone()), now):
             AWAKE.touch()
         else:
             AWAKE.unlink(missing_ok=True)
@@ -80,7 +81,7 @@ class Rooms:
         entries, run = read_json(timetable.FILE), invocation("slurmctld.service")
         if entries is None or (not entries and run == self._clean_run):
             return
-        found, now, zone = reservations.read(), time.time(), timetable.local_zone()
+        found, now, zone = reservations.read(), time.time(), local_zone()
         self._clean_run = None if entries or found else run
         # A node with other hardware than it registered is deleted, which a reservation prevents.
         groups = groups_of(view, {each.name for each in nodes if "INVALID_REG" not in each.flags})

@@ -3,10 +3,9 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta, timezone, tzinfo
+from datetime import datetime, timedelta, tzinfo
 from itertools import pairwise
 from pathlib import Path
-from zoneinfo import ZoneInfo
 
 from cluster_os.view import Values
 
@@ -37,15 +36,6 @@ class Period:
 
     def is_lesson_at(self, now: float, early_s: float = EARLY_S) -> bool:
         return bool(self.course) and self.start - early_s <= now < self.end
-
-
-def local_zone() -> tzinfo:
-    """Read each time, as `system_timezone` may change while the controller runs."""
-    try:
-        with open("/etc/localtime", "rb") as file:
-            return ZoneInfo.from_file(file)
-    except FileNotFoundError:
-        return timezone.utc
 
 
 def weekdays(hours: str) -> set[int]:
