@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
+from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from . import hand_in, wire
@@ -33,14 +34,21 @@ class Submission:
     at: datetime
     path: Path
 
+    @cached_property
     def sizes(self) -> dict[str, int]:
         return dict((read_json(self.path / RECEIPT) or {}).get("files", {}))
 
     def receipt(self) -> str:
         """The student and the teachers see the same text."""
-        sizes = [size for name, size in self.sizes().items() if name != SECRET]
+        sizes = [size for name, size in self.sizes.items() if name != SECRET]
         files = f"{len(sizes)} file{'s' * (len(sizes) != 1)}"
         return f"{shown(self.at)}, {files}, {sum(sizes):,} bytes"
+
+
+def submission_at(path: Path) -> Submission:
+    """ValueError: the folder's name is not NAME+TIME."""
+    name, _, stamp = path.name.partition("+")
+    return Submission(name, datetime.strptime(stamp, STAMP).replace(tzinfo=timezone.utc), path)
 
 
 def folder_for(course: str, student: pwd.struct_passwd, is_own: bool = False) -> Path:
@@ -57,11 +65,9 @@ def submissions_in(folder: Path, name: str = "") -> list[Submission]:
     found = []
     with suppress(FileNotFoundError):
         for entry in os.listdir(folder) if folder.lstat().st_uid == OWNER else ():
-            own, _, stamp = entry.partition("+")
             with suppress(ValueError):
-                at = datetime.strptime(stamp, STAMP).replace(tzinfo=timezone.utc)
-                found += [Submission(own, at, folder / entry)] if name in ("", own) else []
-    return sorted(found, key=lambda each: each.at)
+                found.append(submission_at(folder / entry))
+    return sorted((each for each in found if name in ("", each.name)), key=lambda each: each.at)
 
 
 def work_of(
@@ -73,8 +79,7 @@ def work_of(
     for each in submissions_in(folder_for(course, student), name):
         if prefix not in (name, each.path.name):
             continue
-        sizes = each.sizes()
-        work = Work(each.path.name, len(sizes), sum(sizes.values()))
+        work = Work(each.path.name, len(each.sizes), sum(each.sizes.values()))
         if to:
             work, *_ = hand_in.read_work(each.path.parent, OWNER, each.path.name, to)
         work.changed_s, work.receipt = each.at.timestamp(), each.receipt()
@@ -165,8 +170,7 @@ def submit(course: str, name: str, files: dict[str, bytes]) -> Submission:
                 connection.socket.sendall(content)
         stored = connection.result()
     folder = folder_for(course, pwd.getpwuid(os.getuid()), is_own=True)
-    at = datetime.strptime(stored.partition("+")[2], STAMP).replace(tzinfo=timezone.utc)
-    return Submission(name, at, folder / stored)
+    return submission_at(folder / stored)
 
 
 def submit_path(course: str, source: Path) -> tuple[Submission, list[str]]:

@@ -48,7 +48,7 @@ def copy_bytes(source: IO[bytes], target: IO[bytes], count: int) -> None:
 
 def check_room(folder: Path, new_bytes: int) -> None:
     earlier = submissions.submissions_in(folder)
-    total = new_bytes + sum(sum(each.sizes().values()) for each in earlier)
+    total = new_bytes + sum(sum(each.sizes.values()) for each in earlier)
     if len(earlier) >= MAX_SUBMISSIONS or total > MAX_TOTAL_BYTES:
         raise Failure(
             f"a student can hand in {MAX_SUBMISSIONS} times and {MAX_TOTAL_BYTES >> 20} MiB in a "
