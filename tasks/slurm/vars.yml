@@ -89,7 +89,15 @@ slurm_checks:
   - {name: slurm_compute_group, value: "{{ role_settings.slurm_compute_group | default('all', true) }}", pattern: "({{ (slurm_known_groups + slurm_groups) | map('regex_escape') | join('|') }})$"}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
-slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, role_settings.slurm_settings) }}"
+slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_user_defaults, role_settings.slurm_settings) }}"
+# SLURM ignores the case of a key, and every command warns of one that is given twice.
+slurm_site_values: "{{ dict(role_settings.slurm_settings | map('lower') | zip(role_settings.slurm_settings.values())) }}"
+# One more than the highest index. Each waiting array costs the controller a bit for each index.
+slurm_array_size: 100001
+slurm_user_defaults: >-
+  {{ ({} if 'maxarraysize' in slurm_site_values else {'MaxArraySize': slurm_array_size})
+     | combine({'LaunchParameters': 'use_interactive_step'}
+               if role_settings.slurm_salloc_shell and 'launchparameters' not in slurm_site_values else {}) }}
 slurm_tmp_fs: "{{ role_settings.slurm_settings.TmpFS | default(slurm_tmp) }}"
 # A node decides itself when it sleeps, as SLURM sees no logins and no pods. Any SuspendTime switches
 # power saving on; this one is ten years.

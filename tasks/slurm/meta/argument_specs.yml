@@ -39,7 +39,7 @@ argument_specs:
           default_text: 'half of `MaxJobCount` (5000) with `user_limits`, else `unlimited`'
       slurm_settings:
         description: >-
-          More lines for `slurm.conf`, such as `{MaxArraySize: 4000}`. They override the role's.
+          More lines for `slurm.conf`, such as `{MaxJobCount: 30000}`. They override the role's.
         type: dict
       slurm_tmp_disk:
         description: >-
@@ -52,6 +52,12 @@ argument_specs:
       slurm_private_tmp:
         description: >-
           Each job has its own `/tmp`, `/var/tmp` and `/dev/shm`, which end with it. Change it while no job runs.
+        type: bool
+        default: false
+        context:
+          default_text: '`true`; `false` in a cluster from 1.0 or earlier, or from `cluster init --services none`'
+      slurm_salloc_shell:
+        description: '`salloc` without a command opens its shell on the first reserved node, not where it was typed.'
         type: bool
         default: false
         context:

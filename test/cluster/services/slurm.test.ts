@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { ensurePrograms } from '../../../tooling/programs.ts'
 import { runLocal } from '../../engine/playbook/local.ts'
 import { suite } from '../../harness.ts'
 
@@ -240,6 +241,41 @@ test("a user's jobs are limited only by user_limits or by the setting", async ()
     [{ slurm_user_jobs: 'many' }, /slurm_user_jobs takes/],
   ]
   for (const [vars, line] of rows) assert.match((await render('24.11.5-4', {}, vars)).text, line)
+})
+
+test("salloc's shell is on the reserved node only by the setting, and a site's own key wins in any case", async () => {
+  const on = { slurm_salloc_shell: true }
+  assert.match((await render('24.11.5-4', {}, on)).text, /LaunchParameters=use_interactive_step/)
+  const { text } = await render('24.11.5-4')
+  assert.match(text, /MaxArraySize=100001/)
+  assert.doesNotMatch(text, /LaunchParameters/)
+  const slurm_settings = { maxarraysize: 50, LAUNCHPARAMETERS: 'test_exec' }
+  const own = await render('24.11.5-4', {}, { ...on, slurm_settings })
+  assert.deepEqual(
+    [...new Set(own.text.match(/(?:maxarraysize|launchparameters)=\w+/gi))].toSorted(),
+    ['LAUNCHPARAMETERS=test_exec', 'maxarraysize=50'],
+  )
+})
+
+test('an array that is refused is told its limit', async () => {
+  await ensurePrograms({ 'lua5.1': 'lua5.1' })
+  const slurm = 'slurm = {SUCCESS = 0, jobs = {}, log_user = function(_, text) print(text) end}'
+  const rows: [object, string, RegExp][] = [
+    [{}, '1-2000,2020-2024,100000%4', /^$/],
+    [{}, '7,100001', /highest index of an array is 100000 /],
+    [{}, '1-20000', /holds 10000 jobs/],
+    [{ user_limits: true }, '1-20000', /may have 5000 jobs/],
+    [{ slurm_settings: { maxarraysize: 50 } }, '[1-50:7]', /highest index of an array is 49 /],
+    [{ slurm_settings: { MaxArraySize: '200k' } }, '150000', /^$/],
+    [{ slurm_settings: { SchedulerParameters: 'max_array_tasks=9' } }, '1-10', /have 9 tasks/],
+  ]
+  for (const [vars, array, said] of rows) {
+    const msg = "lua={{ lookup('template', 'job_submit.lua.j2') | b64encode }}"
+    const { text } = await render('24.11.5-4', {}, vars, [{ debug: { msg } }])
+    const input = `${slurm}\n${atob(/lua=([\w+/=]+)/.exec(text)?.[1] ?? assert.fail(text))}
+      slurm_job_submit({array_inx = "${array}", user_id = 20001, mail_type = 0, time_limit = 1}, {})`
+    assert.match(execFileSync('lua5.1', ['-'], { input, encoding: 'utf8' }), said)
+  }
 })
 
 test('a mistake in the timetable is refused', async () => {

@@ -86,7 +86,7 @@ test("SLURM's and Kubernetes' sizes stay until the operator accepts the new ones
   assert.equal(await lab.node.read(SIZES), sizes)
   const offered = (await lab.node.read('cluster-os status')).matchAll(/cluster-os (config set .*)/g)
   const commands = [...offered].map(([, words = '']) => words)
-  assert.match(commands.join(), /memory_budget true,.*slurm_private_tmp true$/)
+  assert.match(commands.join(), /memory_budget true,.*slurm_private_tmp true,.*salloc_shell true$/)
   for (const words of commands) await lab.operate(words)
   await converge(lab.node)
   const fresh = 'test $(sinfo -hN -p all -t idle -o %d | grep -cvx 0) = 3'

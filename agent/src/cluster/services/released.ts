@@ -35,6 +35,7 @@ export const RELEASED = {
   newDefaults: [
     { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
     { marker: 'defaults-3', vars: { memory_budget: true, slurm_private_tmp: true } },
+    { marker: 'defaults-4', vars: { slurm_salloc_shell: true } },
   ],
   /** How `status` offers each of them. */
   purposes: {
@@ -42,6 +43,7 @@ export const RELEASED = {
     user_limits: "to limit each user's queued jobs, logins and builds",
     memory_budget: 'to keep memory for services and logins, which leaves jobs less',
     slurm_private_tmp: 'to give each job its own /tmp, while no job runs',
+    slurm_salloc_shell: "to open salloc's shell on the reserved node",
   },
   helpGroups: {
     'Job history': ['accounting'],

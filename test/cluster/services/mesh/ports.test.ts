@@ -63,7 +63,7 @@ const suggested = (text: string, services: string[]) =>
 test('a new cluster has the new defaults, and an older one is offered them until it decides', () => {
   const [older, newer, decided] = [
     ['users'],
-    ['users', 'defaults-2', 'defaults-3'],
+    ['users', 'defaults-2', 'defaults-3', 'defaults-4'],
     'vars: {user_ports: lan}',
   ]
   assert.deepEqual(varsOf('', newer), {
@@ -71,6 +71,7 @@ test('a new cluster has the new defaults, and an older one is offered them until
     user_limits: true,
     memory_budget: true,
     slurm_private_tmp: true,
+    slurm_salloc_shell: true,
   })
   assert.equal(varsOf(decided, newer)['user_ports'], 'lan')
   assert.deepEqual(varsOf('', older), {})
@@ -87,8 +88,11 @@ test('a cluster from 1.0 keeps its sizes and its common /tmp, and is offered the
   const offered = (text: string) =>
     offersOf(services, { documents: [{ text }], services }).availableSettings
   assert.deepEqual(varsOf('', services), { user_ports: 'members', user_limits: true })
-  assert.deepEqual(offered(''), ['memory_budget', 'slurm_private_tmp'])
-  assert.deepEqual(offered('roles: {slurm: {vars: {slurm_private_tmp: false}}}'), ['memory_budget'])
+  assert.deepEqual(offered(''), ['memory_budget', 'slurm_private_tmp', 'slurm_salloc_shell'])
+  assert.deepEqual(offered('roles: {slurm: {vars: {slurm_private_tmp: false}}}'), [
+    'memory_budget',
+    'slurm_salloc_shell',
+  ])
 })
 
 test.run()

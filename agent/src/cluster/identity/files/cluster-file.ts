@@ -29,7 +29,8 @@ export interface Cluster extends CertificateChain {
   readonly services?: readonly string[]
 }
 
-const MAX_SERVICES = 16
+/** With the markers that `cluster init` adds. Releases up to 1.0 read 16, which covers the default. */
+const MAX_SERVICES = 32
 
 const KIND: FileKind = {
   code: 'ADMISSION',
