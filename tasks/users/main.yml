@@ -26,6 +26,32 @@
     line: session optional pam_exec.so quiet stdout /usr/local/sbin/cluster-os-{{ item }}
   loop: "{{ users_login_programs }}"
 
+# The name puts it before the scripts that start programs.
+- name: Give logins UTF-8
+  copy: {src: locale.sh, dest: /etc/profile.d/00-cluster-os-locale.sh, mode: '0644'}
+
+# `ssh NODE COMMAND` reads only this file. Its own first lines end it for such a shell.
+- name: Give commands over SSH UTF-8
+  lineinfile:
+    path: /etc/bash.bashrc
+    line: "test ! -r /etc/profile.d/00-cluster-os-locale.sh || . /etc/profile.d/00-cluster-os-locale.sh"
+    insertbefore: BOF
+
+# bash warns of a wrong LC_ALL before it reads any file. PAM's variables replace those of the client.
+- name: Ignore the LC_ALL that a client sends
+  when: users_sshd.stat.exists
+  block:
+    - name: Write the rule for LC_ALL
+      copy:
+        content: "# Written by the role users of Cluster-OS.\nLC_ALL DEFAULT=\"\" OVERRIDE=${LC_ALL}\n"
+        dest: /etc/security/cluster-os-locale.conf
+        mode: '0644'
+
+    - name: Let sshd read it
+      lineinfile:
+        path: /etc/pam.d/sshd
+        line: session optional pam_env.so readenv=0 conffile=/etc/security/cluster-os-locale.conf
+
 - name: Give the controller the settings
   copy: {content: "{{ users_settings | to_json }}\n", dest: /var/lib/cluster-os-logins/settings.json, mode: '0644'}
   when: not users_by_hand

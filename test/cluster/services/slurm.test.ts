@@ -167,6 +167,18 @@ test("a job loses the thread count of a notebook's pod, but not its user's own",
   assert.doesNotMatch(inPod('8') + prolog({ OMP_NUM_THREADS: '1' }), /OMP_NUM_THREADS/)
 })
 
+test('a job gets UTF-8 in place of no locale or of a missing one, and keeps one that its user chose', async () => {
+  const prolog = await renderProlog({})
+  const changes = (env: Record<string, string>) => prolog(env).match(/^\w+ L(?:ANG|C_).*/gm)
+  assert.deepEqual(changes({}), ['export LANG=C.UTF-8'])
+  assert.deepEqual(changes({ LANG: 'xx_XX.UTF-8', LC_CTYPE: 'UTF-8', LC_TIME: 'xx_XX' }), [
+    'export LANG=C.UTF-8',
+    'export LC_CTYPE=C.UTF-8',
+    'unset LC_TIME',
+  ])
+  assert.equal(changes({ LANG: 'C.utf8', LC_ALL: 'C' }), null)
+})
+
 test("a member's features are its labels, and its groups that are partitions", async () => {
   const cluster_os_labels = { room: 'b-2.1', os: 'new' }
   const vars = { cluster_os_labels, cluster_os_group_names: ['all', 'big', 'ungrouped'] }
