@@ -44,6 +44,7 @@
         - /etc/profile.d/cluster-os-kernels.sh
         - /etc/profile.d/cluster-os-environments.sh
         - /opt/cluster-os/modules.sh
+        - /opt/cluster-os/Rprofile
         - /opt/cluster-os/lmod-messages.lua
         - /usr/local/bin/module
         - /run/cluster-os-environments/archspec

@@ -22,6 +22,8 @@ KERNELS = Path("/usr/local/share/jupyter/kernels")
 # USER/kernels: JUPYTER_PATH names USER. It lies below ENVS, which a notebook's pod mounts.
 USER_KERNELS = ENVS / ".jupyter"
 KERNEL_PREFIX = "cluster-os-"
+# Makes install.packages work. An R_PROFILE of the user's own stays.
+R_PROFILE = ROOT / "Rprofile"
 FEATURES = Path("/etc/slurm/features.d/environments")
 SLURM = "/usr/local/sbin/cluster-os-slurm"
 # It is removed when SLURM is switched off; the program stays, and would wait for a controller.
@@ -154,6 +156,9 @@ def module_text(key: str, unmet_level: int = 0) -> str:
         why = f"{module_key(key)} cannot run on this node's CPU: use a job with --constraint=x86_64_v{unmet_level}"
         lines.append('local report = os.getenv("SLURMD_NODENAME") and LmodError or LmodMessage')
         lines.append(f'if mode() == "load" then report("{why}") end')
+    if has_file(prefix, "bin", "R"):
+        is_free = f'(os.getenv("R_PROFILE") or "{R_PROFILE}") == "{R_PROFILE}"'
+        lines.append(f'if {is_free} then setenv("R_PROFILE", "{R_PROFILE}") end')
     if has_file(prefix, INFO, "activate.sh"):
         source = f'source_sh("bash", "{prefix / INFO / "activate.sh"}")'
         # `module show` would run the script, and a user's is trusted only by those who load it.
@@ -165,9 +170,11 @@ def module_text(key: str, unmet_level: int = 0) -> str:
 
 def kernel_text(key: str, kind: Kernel) -> str:
     prefix, name = ENVS / key, module_name(key.split("/")[0])
+    # Python may start R too.
+    for_r = f'export R_PROFILE="${{R_PROFILE-{R_PROFILE}}}"; ' * has_file(prefix, "bin", "R")
     script = (
         f"export CONDA_PREFIX={prefix} CONDA_DEFAULT_ENV={name} PATH={prefix}/bin:$PATH; "
-        f". {prefix}/{INFO}/activate.sh; "
+        f"{for_r}. {prefix}/{INFO}/activate.sh; "
         f'exec {prefix}/bin/{kind.command} "$0"'
     )
     argv = ["/bin/bash", "-c", script, "{connection_file}"]
