@@ -5,6 +5,7 @@ import base64
 import functools
 import hashlib
 import http.client
+import ipaddress
 import json
 import os
 import re
@@ -12,6 +13,7 @@ import secrets
 import socket
 import ssl
 import sys
+import tempfile
 import time
 import urllib.request
 from pathlib import Path
@@ -60,7 +62,8 @@ def apply(manifest: str) -> None:
 
 
 def names_of(settings: dict[str, Any]) -> set[str]:
-    return {name for name in settings["names"] if re.fullmatch(r"[A-Za-z0-9*][\w.-]*", str(name))}
+    names = map(str, settings["names"])
+    return {name for name in names if re.fullmatch(r"[A-Za-z0-9*][\w.-]*", name)}
 
 
 def certificate(
@@ -82,6 +85,36 @@ def certificate(
     every = sorted(names | before if is_fresh else names)
     pem = run(*issue, "JupyterHub", *every)
     return {"tls.pem": pem, "names": " ".join(every), "issued": str(int(time.time()))}
+
+
+def load_certificate(pem: str) -> None:
+    with tempfile.NamedTemporaryFile("w", dir="/dev/shm") as file:
+        file.write(pem)
+        file.flush()
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(file.name, password="")
+
+
+def check_settings(settings: dict[str, Any]) -> None:
+    """Raises for a value with which the hub would not start, or its login would not work."""
+    hub, setting = settings["hub"], "jupyterhub_admins"
+    try:
+        for name in hub.get("admins", []):
+            # JupyterHub's own rule.
+            if not isinstance(name, str) or not name or "/" in name or name != name.strip():
+                raise ValueError(f"{name!r} is not a user's name")
+        setting = "jupyterhub_names"
+        for name in settings["names"]:
+            if re.fullmatch(r"[0-9.]+", str(name)):
+                ipaddress.ip_address(str(name))
+        setting = "jupyterhub_oidc.ca"
+        if authority := (hub.get("oidc") or {}).get("ca"):
+            pem = authority.encode("ascii", "ignore").decode()
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=pem)
+        setting = "the secrets tls_certificate and tls_key"
+        if settings.get("certificate"):
+            load_certificate(f"{settings['certificate']}\n{settings['key']}\n")
+    except (ValueError, ssl.SSLError) as error:
+        raise Failure(f"the hub cannot use {setting}: {error}", is_final=True) from error
 
 
 def restart_digest(secret: dict[str, str]) -> str:
@@ -188,6 +221,11 @@ def numbers_of(version: str) -> list[int]:
 
 def protection(settings: dict[str, Any], environment: Values) -> Values:
     warnings, last_good = outdated(environment), {}
+    if invalid := [
+        name for name in settings.get("names", []) if str(name) not in names_of(settings)
+    ]:
+        what = f"jupyterhub_names: {invalid[0]} is not a DNS name, so the certificate lacks it"
+        warnings.append({"what": what, "fix": "write it like hub.example.org"})
     # The hub repeats it while it lasts.
     if (unsaved := read_json(UNSAVED)) and time.time() - unsaved["at"] < 90:
         what = f"its database is not being saved: {unsaved['reason']}"
@@ -237,10 +275,11 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
-        live = {key: value for key, value in settings["hub"].items() if key in LIVE}
-        write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
         if view.users is not None and "homes" in settings:
             write_accounts(view.users, settings["homes"])
+        check_settings(settings)
+        live = {key: value for key, value in settings["hub"].items() if key in LIVE}
+        write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
         settings, prefix = read_settings(), view.environment("jupyter")
         add_cluster(settings, view)
         if oidc := settings["hub"].get("oidc"):

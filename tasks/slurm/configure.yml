@@ -1,3 +1,17 @@
+# These two come first, so that a wrong setting changes no file.
+- name: Check slurm.conf
+  command:
+    argv: [python3, -Ic, "{{ lookup('file', 'check_conf.py') }}"]
+    stdin: >-
+      {{ {'text': lookup('template', 'slurm.conf.j2'), 'keys': role_settings.slurm_settings | list,
+          'is_thorough': role_settings.slurm_try_settings} | to_json }}
+  check_mode: false
+  changed_when: false
+  when: packages_missing.stdout == '' or not ansible_check_mode
+
+- name: Create the folder for the jobs' temporary files in slurm_tmp_disk
+  file: {path: "{{ slurm_tmp }}", state: directory, owner: root, group: root, mode: '1733'}
+
 - name: Install the program behind the units
   copy: {src: cluster-os-slurm, dest: /usr/local/sbin/cluster-os-slurm, mode: '0755'}
 
@@ -50,9 +64,6 @@
     content: "# Written by the role slurm of Cluster-OS. Each node has its own.\nInclude /etc/slurm/node-{{ item }}.conf\n"
     mode: '0644'
   loop: [cgroup, gres, job_container]
-
-- name: Create the folder for the jobs' temporary files
-  file: {path: "{{ slurm_tmp }}", state: directory, owner: root, group: root, mode: '1733'}
 
 - name: Create the folder for the jobs' private folders
   file: {path: "{{ slurm_tmp }}/private", state: directory, owner: root, group: root, mode: '0755', follow: false}

@@ -87,6 +87,7 @@ slurm_checks:
   - {name: the controller's address, value: "{{ slurm_address }}", pattern: '[A-Za-z0-9][A-Za-z0-9.-]{0,252}\Z'}
   - {name: slurm_mail_from, value: "{{ slurm_mail.sender }}", pattern: "{{ '.+' if slurm_mail.relay else '' }}"}
   - {name: slurm_compute_group, value: "{{ role_settings.slurm_compute_group | default('all', true) }}", pattern: "({{ (slurm_known_groups + slurm_groups) | map('regex_escape') | join('|') }})$"}
+  - {name: slurm_mpi_network, value: "{{ role_settings.slurm_mpi_network }}", pattern: "{{ '' if role_settings.slurm_mpi_network | ipv4 else 'mesh|lan' }}"}
   - {name: slurm_settings, value: "{{ slurm_conf.items() | map('join', '=') | join(' ') }}", pattern: '[ -~]*\Z'}
 
 slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_user_defaults, role_settings.slurm_settings) }}"

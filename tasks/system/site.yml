@@ -57,7 +57,14 @@
       notify: Load the settings
 
     - name: Keep time with the other nodes
-      template: {src: chrony.conf.j2, dest: /etc/chrony/conf.d/cluster-os-system.conf, mode: '0644'}
+      template:
+        src: chrony.conf.j2
+        dest: /etc/chrony/conf.d/cluster-os-system.conf
+        mode: '0644'
+        # As arguments, because AppArmor lets chronyd read few files.
+        validate: >-
+          sh -c '! test -x /usr/sbin/chronyd || xargs -a "$0" -d "\n" /usr/sbin/chronyd -p >/dev/null ||
+          ! echo chrony refuses system_time_servers' %s
       when: system_keeps_time
       notify: Restart chrony
 
@@ -81,6 +88,18 @@
       when:
         - system_keeps_time and not system_host.container
         - "'chrony' not in system_missing or (chrony_installed is not failed and not ansible_check_mode)"
+
+    - name: Look for the time zone
+      stat: {path: "/usr/share/zoneinfo/{{ role_settings.system_timezone }}", follow: true, get_checksum: false}
+      register: system_zone
+      when: role_settings.system_timezone | default('') | length > 0
+
+    - name: Check the time zone
+      assert:
+        that: system_zone.stat.isreg | default(false)
+        fail_msg: "system_timezone: this node has no zone {{ role_settings.system_timezone }}; see: timedatectl list-timezones"
+        quiet: true
+      when: role_settings.system_timezone | default('') | length > 0
 
     # The module timezone would report a change in every run for a zone that is a link, as UTC is.
     - name: Set the time zone

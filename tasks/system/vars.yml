@@ -22,7 +22,9 @@ system_network_files:
   - {src: resolved.conf, dest: /etc/systemd/resolved.conf.d/cluster-os.conf}
   - {src: authorities.sh, dest: /etc/profile.d/cluster-os-authorities.sh}
   # One damaged certificate would make OpenSSL refuse the node's whole list.
-  - {src: authorities.crt, dest: /usr/local/share/ca-certificates/cluster-os-site.crt, validate: openssl crl2pkcs7 -nocrl -certfile %s}
+  - src: authorities.crt
+    dest: /usr/local/share/ca-certificates/cluster-os-site.crt
+    validate: sh -c 'openssl crl2pkcs7 -nocrl -certfile "$0" >/dev/null 2>&1 || ! echo OpenSSL refuses system_authorities' %s
   # Last, as the controller looks for updates when it changes.
   - {src: proxy.env, dest: /etc/cluster-os-proxy.env}
 system_network_wanted: >-

@@ -66,6 +66,12 @@
 - name: Read the settings
   role_settings: {}
 
-- import_tasks: ../lib/packages.yml
-  vars: {packages_wanted: "{{ role_settings.tools_extra_packages }}"}
-  when: packages_wanted | length > 0
+- name: Install the site's packages
+  when: role_settings.tools_extra_packages | length > 0
+  block:
+    - import_tasks: ../lib/packages.yml
+      vars: {packages_wanted: "{{ role_settings.tools_extra_packages }}"}
+  rescue:
+    - name: Report the site's packages
+      fail:
+        msg: "tools_extra_packages: {{ ansible_failed_result.msg | default('apt has failed') }}"

@@ -6,6 +6,7 @@
     owner: root
     group: root
     mode: '0600'
+    validate: nft --check --file %s
   notify: Load the firewall
 
 - name: Check that the firewall is loaded

@@ -71,7 +71,12 @@ def grant(api: Client, user: User, quota: Object) -> bool:
     """False until Kubernetes has made the token."""
     name = user.namespace
     mark(api, name, str(user.uid), False)
-    apply(api, name, "ResourceQuota", {"spec": {"hard": {k: str(v) for k, v in quota.items()}}})
+    hard = {key: str(value) for key, value in quota.items()}
+    try:
+        apply(api, name, "ResourceQuota", {"spec": {"hard": hard}})
+    except Failure as error:
+        # The former quota stays in force.
+        raise Failure(f"apps_quota cannot be applied: {error}") from error
     apply(api, name, "LimitRange", {"spec": {"limits": [LIMITS]}})
     apply(api, name, "ServiceAccount", {})
     binding = {

@@ -3,11 +3,12 @@ import select
 import socket
 
 import pytest
-from cluster_os.system import run
+from cluster_os.system import Failure, run
 from cluster_os.view import Node, View
 from deploy import (
     LOCKED,
     add_cluster,
+    check_settings,
     is_answering,
     kubernetes_nodes,
     protection,
@@ -78,3 +79,27 @@ def test_only_settings_that_the_hub_reads_at_its_start_restart_it():
 
     assert digest() == digest(admins=["ada"], sizes=[{"name": "Small"}])
     assert digest() != digest(domain_url="https://hub.example.org")
+
+
+def test_a_value_that_would_stop_the_hub_is_named() -> None:
+    make = "openssl req -x509 -newkey ed25519 -nodes -keyout - -subj /CN=hub".split()
+    (key, certificate), (other_key, _) = (
+        run(*make).replace("\n-----BEGIN", "\n\0-----BEGIN").split("\0") for _ in range(2)
+    )
+    hub = {"admins": ["ada"], "oidc": {"ca": f"Universität\n{certificate}"}}
+    right = {"hub": hub, "names": ["hub.example.org", "10.0.0.1"], "certificate": certificate}
+    check_settings(right := right | {"key": key})
+    for wrong, setting in [
+        ({"key": other_key}, "tls_key"),
+        ({"certificate": "/etc/hub.pem"}, "tls_certificate"),
+        ({"names": ["10.0.0.256"]}, "jupyterhub_names"),
+        ({"hub": {"admins": [{"ada": True}]}}, "jupyterhub_admins"),
+        ({"hub": {"oidc": {"ca": "/etc/ca.pem"}}}, "jupyterhub_oidc.ca"),
+    ]:
+        with pytest.raises(Failure, match=setting):
+            check_settings(right | wrong)
+
+
+def test_a_name_that_the_certificate_cannot_have_warns() -> None:
+    [warning] = protection({"names": ["*.hub.org", "https://hub.org"]}, {})["warnings"]
+    assert "jupyterhub_names: https://hub.org" in warning["what"]

@@ -41,6 +41,11 @@ argument_specs:
         description: >-
           More lines for `slurm.conf`, such as `{MaxJobCount: 30000}`. They override the role's.
         type: dict
+      slurm_try_settings:
+        description: >-
+          A change of `slurm_settings` is first tried in a controller of its own. With `false`, only SLURM's parser reads it.
+        type: bool
+        default: true
       slurm_tmp_disk:
         description: >-
           A local folder, such as `/scratch`. Jobs get their `$TMPDIR` in its `job-tmp`, which is emptied at boot.

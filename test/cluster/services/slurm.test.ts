@@ -228,6 +228,7 @@ for (const [host, vars] of [
   [{ gpus: ['/dev/nvidia0\nInclude /etc/shadow'] }, {}],
   [{}, { slurm_mail_relay: 'mail.example.org' }],
   [{}, { slurm_compute_group: 'no_such_group' }],
+  [{}, { slurm_mpi_network: '192.168.1.0/42' }],
   [{}, { slurm_settings: { MailProg: '/bin/true\nProlog=/tmp/x' } }],
 ] as const) {
   test(`left out, by name: ${JSON.stringify({ ...host, ...vars })}`, async () => {
@@ -237,6 +238,12 @@ for (const [host, vars] of [
     assert.doesNotMatch(text, /SlurmctldHost/)
   })
 }
+
+test("MPI's network may be written with a node's address", async () => {
+  for (const slurm_mpi_network of ['lan', '192.168.1.0/24', '192.168.1.7/24']) {
+    assert.equal((await render('24.11.5-4', {}, { slurm_mpi_network })).exitCode, 0)
+  }
+})
 
 test('a wake timeout of 1h becomes seconds', async () => {
   const vars = { slurm_sleep_after: '30m', slurm_wake_timeout: '1h' }
