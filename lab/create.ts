@@ -3,7 +3,7 @@ import { installAgent, type Operator, putSeed } from './agents.ts'
 import { resolveInPods, trustLikeThisMachine } from './environment.ts'
 import { type FirstUsers, putFounding, signFounding } from './founding.ts'
 import type { NodeDescription } from './node.ts'
-import { copyPacked } from './packed.ts'
+import { addSecondName, copyPacked } from './packed.ts'
 import type { Lab } from './site.ts'
 
 export interface NewCluster {
@@ -24,6 +24,7 @@ export async function createCluster(
 ): Promise<void> {
   await shareNetworkSettings(nodes)
   await Promise.all(nodes.map((node) => copyPacked(node, packed)))
+  await addSecondName(nodes, packed)
   const seed = newSeed(operator)
   if (users !== undefined && services.includes('users')) {
     await putFounding(nodes, await signFounding(lab, operator, seed, services, users))

@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import { $ } from '../tooling/command.ts'
 import { say } from '../tooling/say.ts'
 import type { NodeDescription } from './node.ts'
-import { packedForLab } from './packed.ts'
+import { LAB_ENVIRONMENT, packedForLab } from './packed.ts'
 import { ROOT } from './site.ts'
 
-export const LAB_ENVIRONMENT = 'demo'
 const AUTHORITIES = '/etc/ssl/certs/ca-certificates.crt'
 /** update-ca-certificates, which the role system runs, rebuilds the list with this folder. */
 const ADDED_AUTHORITIES = '/usr/local/share/ca-certificates'

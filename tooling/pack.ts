@@ -15,6 +15,7 @@ import { basename, dirname, join } from 'node:path'
 import { load } from 'js-yaml'
 import type { Part } from '../agent/src/cli/image/packed.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
+import { builtInRecipe } from '../tasks/environments/commands/built-in.ts'
 import { builderDigest, programDigest } from './builder-inputs.ts'
 import { COMPLETE, cached } from './cache.ts'
 import { $ } from './command.ts'
@@ -22,13 +23,16 @@ import { CACHE_HOME, ROOT } from './paths.ts'
 import { ensurePrograms } from './programs.ts'
 import { run, say } from './step.ts'
 
-/** An entry of offline.yml. Without a recipe or a program, it cannot be packed. */
+/** An entry of offline.yml. With only a title, it cannot be packed. */
 interface Wanted {
   readonly title: string
   readonly distribution?: string
   /** The role's environment, and the template that the role's playbook requests it with. */
   readonly environment?: string
   readonly recipe?: string
+  /** A built-in environment that all users get, in clusters that have the marker. */
+  readonly shared?: string
+  readonly marker?: string
   /** Downloads into the folder that it is given. */
   readonly program?: string
 }
@@ -94,6 +98,12 @@ async function packEnvironment(name: string, template: string, title: string): P
   return packJob({ name, version, recipe: JSON.parse(text) }, title)
 }
 
+export function packShared(name: string): Promise<string> {
+  const recipe = builtInRecipe(name)
+  const version = createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 10)
+  return packJob({ name, version, recipe }, `the environment ${name}`)
+}
+
 async function render(template: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-recipe-'))
   try {
@@ -126,12 +136,14 @@ async function packDownload(role: string, program: string, title: string): Promi
 }
 
 async function packPart(service: string, wanted: Wanted, distribution: string): Promise<Part> {
-  const { environment, recipe, program, ...part } = wanted
+  const { environment, recipe, shared, program, ...part } = wanted
   const isWanted = distribution === '' || (part.distribution ?? distribution) === distribution
   let files: string[] = []
   if (isWanted && recipe !== undefined) {
     const template = join(ROOT, 'tasks', service, recipe)
     files = [await packEnvironment(`role.${environment}`, template, part.title)]
+  } else if (shared !== undefined) {
+    files = [await packShared(shared)]
   } else if (isWanted && program !== undefined) {
     files = await packDownload(service, program, part.title)
   }
@@ -145,7 +157,8 @@ export function packParts(distribution: string, services?: readonly string[]): P
     const service = basename(dirname(list))
     if (services?.includes(service) === false) return []
     const entries = load(readFileSync(list, 'utf8')) as Wanted[]
-    return entries.map((wanted) => packPart(service, wanted, distribution))
+    const fitting = entries.filter(({ marker }) => !marker || services?.includes(marker) !== false)
+    return fitting.map((wanted) => packPart(service, wanted, distribution))
   })
   return Promise.all(packing)
 }

@@ -14,7 +14,7 @@ commands:
     waits: true
     usage: "[action] [name] [file]"
     actions:
-      add NAME FILE: add a version from an environment.yml, a lock, a uv or pixi project, a venv, a conda environment or a packed file
+      add NAME FILE: add a version from an environment.yml, a lock, a uv or pixi project, a venv, a conda environment or a packed file; science is built in, and needs no FILE
       list: list the environments and their versions
       show NAME: its state on each node
       rollback NAME: return to the previous version
@@ -32,7 +32,7 @@ commands:
       --out <file>: "build: the file to write (NAME-VERSION.env)"
       --id <version>: "build: the version, to match the build for another architecture"
       --json: "list, show: print JSON"
-    examples: [add science environment.yml --wait, show science]
+    examples: [add physics environment.yml --wait, show physics]
   data:
     about: "Data sets on each node's own disk: add, list, show, remove, rollback, build"
     bundled: operator

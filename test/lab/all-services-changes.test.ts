@@ -2,6 +2,7 @@
 // nodes. With these tests, all-services.test.ts would take over two hours.
 import { labSuite } from '../harness.ts'
 import { accountingFaultTests } from './acceptance/accounting-faults.ts'
+import { broughtTests } from './acceptance/brought.ts'
 import { hubSettingTests } from './acceptance/hub-settings.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { lostNodeTests } from './acceptance/lost-node.ts'
@@ -13,6 +14,8 @@ const lab = new ServicesLab()
 
 test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
+
+broughtTests(test, lab)
 
 hubSettingTests(test, lab)
 

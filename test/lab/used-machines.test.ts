@@ -87,7 +87,7 @@ test('after the cures it ends with jobs and pods, and has removed only the time 
   await two.read(`sysctl -w net.ipv4.ip_forward=0; ${INSTALL} docker.io`)
   assert.doesNotMatch((await one.sh(CAN_SUSPEND)).stdout, /"no"/)
   const before = await packages()
-  const { exitCode, stdout, stderr } = await setup(`--services ${SERVICES}`)
+  const { exitCode, stdout, stderr } = await setup(`--services ${SERVICES} --no-science`)
   assert.equal(exitCode, 0, stdout + stderr)
   assert.match(
     stdout,

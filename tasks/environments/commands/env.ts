@@ -11,6 +11,7 @@ import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileKind } from '../../../agent/src/shared/sys/files.ts'
 import { randomToken } from '../../../agent/src/shared/sys/random.ts'
+import { BUILT_IN, builtInRecipe } from './built-in.ts'
 import { ENVIRONMENT, kindOf, shownName } from './kinds.ts'
 import {
   addition,
@@ -40,8 +41,9 @@ export async function command(
   refuseStray(`env ${act}`, { wait: CHANGES, timeout: CHANGES }, flags)
   waitLimitMs(flags)
   const takesFile = act === 'add' || act === 'build'
-  const example = `cluster-os env ${act} science${takesFile ? ' environment.yml' : ''}`
-  if (act !== 'list' && (name === undefined || (takesFile && file === undefined))) {
+  const example = `cluster-os env ${act} physics${takesFile ? ' environment.yml' : ''}`
+  const lacksFile = takesFile && file === undefined && name !== BUILT_IN
+  if (act !== 'list' && (name === undefined || lacksFile)) {
     throw usage(`env ${act} needs a name${takesFile ? ' and a file' : ''}`, example)
   }
   if (name !== undefined && !NAME.test(name) && (act === 'build' || !OWN_NAME.test(name))) {
@@ -52,6 +54,7 @@ export async function command(
   }
   if (act === 'build') return build(name ?? '', file ?? '', flags, context)
   if (await isOrdinaryUser(flags, context)) {
+    if (takesFile && file === undefined) throw usage(`env ${act} needs a name and a file`, example)
     const target = async () => ({ platforms: [], variables: await siteVariables(context) })
     const read = (): Promise<Recipe> => recipeOf(file ?? '', flags, context, target)
     return ownEnvCommand(
@@ -89,7 +92,7 @@ export async function addAsPart(
 
 type Target = Pick<ExportRequest, 'platforms' | 'variables'>
 
-/** `target` is called only for a project. */
+/** No `file` is the built-in environment. `target` is called only for a project. */
 async function recipeOf(
   file: string,
   flags: EnvFlags,
@@ -99,6 +102,14 @@ async function recipeOf(
   const { channel = [], cuda = '', cpuLevel } = flags
   if (cpuLevel !== undefined && !/^[1-4]$/.test(cpuLevel)) {
     throw usage(`--cpu-level ${cpuLevel} is not an x86-64 level`, 'give 1, 2, 3 or 4')
+  }
+  if (file === '') {
+    const choices = [...channel, cuda, cpuLevel ?? '', ...Object.values(choicesOf(flags))]
+    if (choices.every((each) => each.length === 0)) return builtInRecipe(BUILT_IN)
+    throw usage(
+      `the built-in ${BUILT_IN} is already solved`,
+      'leave the option out, or give a file',
+    )
   }
   const replacements = channel.map((word): [string, string] => {
     const [, from, to] = /^([^=]+)=(.+)$/.exec(word) ?? []

@@ -5,6 +5,7 @@ the configuration replaces or removes it.
 """
 
 import json
+from collections import Counter
 from pathlib import Path
 
 from cluster_os.system import PACKED, log, read_json, write_file
@@ -12,6 +13,7 @@ from cluster_os.system import PACKED, log, read_json, write_file
 from . import agent
 from .cluster import NAME, OF_ROLE, Cluster, Version
 from .common import ANY_PLATFORM, PLATFORM, STATE, VERSION, mapping, text
+from .image import OF_DATA
 from .packed import MAGIC, TRAILER_BYTES
 
 # The images, by NAME/VERSION.
@@ -56,8 +58,16 @@ def add_to(cluster: Cluster) -> dict[str, str]:
             images[key] = agent.add_artifact(file)
             write_file(RECORD, json.dumps(images))
             file.unlink()
-    offered = {key: image for peer in cluster.peers for key, image in peer.of_stick().items()}
-    for key, image in [*images.items(), *sorted(offered.items())]:
+    offered = [
+        (key, image)
+        for peer in cluster.peers
+        for key, image in peer.of_stick().items()
+        if peer.platform == PLATFORM or key.startswith(OF_DATA)
+    ]
+    # A later stick may bring another version. All nodes keep the one that most of them have.
+    held = [*images.items(), *sorted(offered)]
+    counts = Counter(key for key, _ in held)
+    for key, image in sorted(held, key=lambda each: (-counts[each[0]], each[0])):
         name, version = key.split("/")
         if name.startswith(OF_ROLE) or name in cluster.environments:
             continue

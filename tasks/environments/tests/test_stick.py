@@ -58,7 +58,17 @@ def test_other_nodes_learn_of_it_and_ignore_wrong_names(pack):
     entry = {"state": "mounted", "image": 0, "stick": True}
     versions = dict.fromkeys([f"science/{A}", f"../x/{A}", f"role.hub/{A}"], entry)
     peer = {"versions": versions | {f"other/{A}": {"image": 0}}, "artifacts": [IMAGE]}
-    assert step(peer) == ({f"science/{A}": IMAGE}, {"science": A})
+    assert step(peer | {"platform": "linux-riscv64"}) == ({}, {})
+    assert step(peer | {"platform": PLATFORM}) == ({f"science/{A}": IMAGE}, {"science": A})
+
+
+def test_a_node_from_a_later_stick_takes_the_clusters_version(pack) -> None:
+    entry = {"state": "mounted", "image": 0, "stick": True}
+    peer = {"platform": PLATFORM, "versions": {f"science/{B}": entry}, "artifacts": [IMAGE]}
+    pack("science", A)
+    given = {"node": "n1", "artifacts": "/none", "variables": {}, "environments": {}}
+    seen = cluster.Cluster(given, {"n2": peer, "n3": peer}, Reports())
+    assert stick.add_to(seen) == {f"science/{B}": IMAGE}
 
 
 def test_a_damaged_file_and_one_for_another_processor_are_left_alone(pack):

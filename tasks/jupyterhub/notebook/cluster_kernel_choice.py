@@ -8,6 +8,8 @@ from typing import Any
 # The role environments names its kernels so.
 PREFIX = "cluster-os-"
 R_PREFIX = f"{PREFIX}-r-"
+# A new cluster's environment.
+SCIENCE = f"{PREFIX}science"
 # The hub's own Python: its name, and the one that users see.
 NATIVE = "python3"
 MINIMAL = "Python (minimal)"
@@ -21,7 +23,7 @@ def own_groups() -> list[str]:
 def default_kernel(shared: list[str], groups: list[str], language: str = "") -> str:
     prefixes = [PREFIX] if language == "python" else [PREFIX, R_PREFIX]
     wanted = [prefix + group for prefix in prefixes for group in sorted(groups)]
-    wanted += sorted(name for name in shared if not name.startswith(R_PREFIX))
+    wanted += [SCIENCE, *sorted(name for name in shared if not name.startswith(R_PREFIX))]
     return next((name for name in wanted if name in shared), NATIVE)
 
 

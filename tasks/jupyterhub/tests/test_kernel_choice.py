@@ -13,6 +13,8 @@ SHARED = ["cluster-os-physics", "cluster-os--r-stats", "cluster-os-demo"]
         (SHARED, ["choir"], "", "cluster-os-demo"),
         (SHARED, ["stats"], "", "cluster-os--r-stats"),
         (SHARED, ["stats"], "python", "cluster-os-demo"),
+        ([*SHARED, "cluster-os-science"], ["choir"], "", "cluster-os-science"),
+        ([*SHARED, "cluster-os-science"], ["physics"], "", "cluster-os-physics"),
         (["cluster-os--r-stats"], [], "", "python3"),
     ],
 )

@@ -2,7 +2,7 @@
 //
 //   node test/bench/up/bench.ts ROUNDS ROWS [--write]
 import assert from 'node:assert/strict'
-import { packedFile, packedFor } from '../../../lab/packed.ts'
+import { packedForLab } from '../../../lab/packed.ts'
 import { servicesOf } from '../../../lab/services.ts'
 import { makeLab, ROOT, RUN_UP } from '../../../lab/site.ts'
 import { $ } from '../../../tooling/command.ts'
@@ -24,8 +24,7 @@ async function upAndDown(cwd: string): Promise<number> {
 // What `make down` keeps: the image and the package, and here also the packed environments.
 const { folder } = await releasedCheckout(RELEASE)
 for (const cwd of [ROOT, folder]) await $({ cwd })`${process.execPath} test/lab/prepare.ts`
-await packedFor(servicesOf('all'))
-await packedFile('demo')
+await packedForLab(servicesOf('all'))
 
 const running = await $`docker ps -aq --filter ${`name=^${makeLab(RUN_UP, 0).name}-node`}`
 assert.equal(running.stdout, '', 'this benchmark would remove your lab; run make down first')

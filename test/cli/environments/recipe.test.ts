@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readPacked } from '../../../agent/src/cli/image/packed.ts'
 import type { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { builtInRecipe } from '../../../tasks/environments/commands/built-in.ts'
 import { hasCredentials, readRecipe } from '../../../tasks/environments/commands/recipe.ts'
 import { suite } from '../../harness.ts'
 
@@ -203,6 +204,14 @@ test('a list from conda list --export has conda and pip packages', () => {
 test('a packed file that is cut off is refused', async () => {
   await assert.rejects(readPacked(written('hsqs....')), /is truncated/)
   assert.equal(await readPacked(written('name: a')), undefined)
+})
+
+test('the lock of science has every package that its file asks for, and names no host', () => {
+  const { specs, explicit } = builtInRecipe('science')
+  for (const line of explicit) assert.match(line, /^conda-forge\/[\w-]+\/[^/]+#[0-9a-f]{64}$/)
+  for (const name of specs.map((spec) => spec.split('=')[0])) {
+    assert.match(explicit.join(), new RegExp(`/${name}-\\d`))
+  }
 })
 
 test.run()

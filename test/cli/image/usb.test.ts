@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { checkDevice, confirmErase, type Device } from '../../../agent/src/cli/image/device.ts'
+import { choosePacked } from '../../../agent/src/cli/image/packed.ts'
 import { parseSeed, readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
@@ -56,6 +57,15 @@ function withPackedFiles(): void {
   writeFileSync(at('release/n.packed.json'), JSON.stringify({ format: 1, parts }))
   sh('cd release; echo hub >role.jupyter.env; echo up >up.env; sha256sum n* *.env >SHA256SUMS')
 }
+
+test('only a cluster that was created with science gets it from a stick', () => {
+  const marker = 'environment-science'
+  const parts = [{ service: 'environments', title: 'science', marker, files: ['science.env'] }]
+  const chosen = (services: readonly string[] = []) =>
+    choosePacked('/n.img.zst', { format: 1, parts }, services).files
+  assert.deepEqual(chosen(readSeed(at('first.yml')).services), ['/science.env'])
+  assert.deepEqual(chosen(['environments', 'defaults-3']), [])
+})
 
 test("the stick has the services' and the site's packed files, and usb says what is missing", async () => {
   withPackedFiles()

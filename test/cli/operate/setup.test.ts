@@ -42,6 +42,20 @@ test('with flags alone it writes a stick for the tested combination, then wants 
   assert.match((await failed('setup')).message, /setup needs --node/)
 })
 
+test('a new cluster gets science from its stick or by a step, unless it is left out', async () => {
+  await done(`${STICK} ${WITH}`)
+  const { services = [] } = seedOnStick()
+  assert.ok(services.includes('environment-science'))
+  const target = { name: 'room', clusterId: undefined, services, distribution: '', words: [] }
+  const adds = (method: string): boolean =>
+    firstUseSteps(target, 'node', { flags: {}, state: { answers: { method } } } as Dialog).some(
+      ({ argv }) => argv.join(' ').includes('env add science'),
+    )
+  assert.deepEqual([adds('ssh'), adds('stick')], [true, false])
+  await done(`${STICK} ${WITH} --restart --name bare --no-science --force`)
+  assert.equal(seedOnStick().services?.includes('environment-science'), false)
+})
+
 test('it sets the title of a cluster that it has created, and of no other', async () => {
   for (const [name, count] of [
     ['room', 1],

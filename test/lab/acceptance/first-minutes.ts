@@ -20,7 +20,9 @@ async function useLauncher(lab: ServicesLab, page: Page): Promise<void> {
   await page.goto(`${BASE}/lab?reset`)
   await page.locator('#jp-top-bar', { hasText: `Notebook of ${USER}` }).waitFor()
   const first = page.locator('.jp-LauncherCard[data-category=Notebook]').first()
-  assert.equal(await first.getAttribute('title'), 'demo')
+  // An upgraded cluster has no `science`.
+  const name = (await lab.node.sh('cluster-os env show science')).exitCode ? 'demo' : 'science'
+  assert.equal(await first.getAttribute('title'), name)
   await page.waitForFunction("document.querySelector('[title=demo] img')?.naturalWidth > 0")
   await page.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
   await page.getByRole('tab', { name: `${USER}@` }).waitFor()
@@ -29,7 +31,7 @@ async function useLauncher(lab: ServicesLab, page: Page): Promise<void> {
     'echo $(python -c "import numpy; print(numpy.e)"; pip -V) >~/first.log\n',
   )
   await untilThere(lab.node, `test -s ~${USER}/first.log`)
-  assert.match(await lab.as(USER, 'cat first.log'), /^2\.718.*envs\/demo/)
+  assert.match(await lab.as(USER, 'cat first.log'), new RegExp(`^2\\.718.*envs/${name}`))
 }
 
 async function useHandout(page: Page): Promise<void> {

@@ -8,7 +8,7 @@ import { ensurePackage, Operator } from '../../../lab/agents.ts'
 import { createCluster } from '../../../lab/create.ts'
 import { completeFounding } from '../../../lab/founding.ts'
 import { SERVICES_BASE } from '../../../lab/image.ts'
-import { packedForLab } from '../../../lab/packed.ts'
+import { packedFile, packedForLab } from '../../../lab/packed.ts'
 import { PASSWORD_FILE, servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { $ } from '../../../tooling/command.ts'
@@ -66,7 +66,9 @@ export class ServicesLab {
   /** With `release`, the nodes run that release, and its own commands write all their state. */
   async create(names: string, prepare?: Prepare, release?: Release): Promise<void> {
     const services = servicesOf(names)
-    const [packed, deb] = [await packedForLab(services), release?.deb ?? (await ensurePackage())]
+    // An earlier release has no `science`.
+    const packed = await packedForLab(services, release && (() => packedFile('demo')))
+    const deb = release?.deb ?? (await ensurePackage())
     const started = await startNodes(this.#count, { base: SERVICES_BASE })
     const { lab, nodes } = started
     const operator = new Operator(lab, 'operator', names, release?.folder)

@@ -4,12 +4,13 @@ import assert from 'node:assert/strict'
 import { copyFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { choosePacked, readIndex } from '../../../agent/src/cli/image/packed.ts'
-import { RELEASED } from '../../../agent/src/cluster/services/released.ts'
+import { parseSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
 import { ensureDaemon } from '../../../lab/daemon.ts'
 import { DEFAULT_BASE, ensureImage } from '../../../lab/image.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
+import { assertFirstPlot } from '../acceptance/brought.ts'
 import { Environments } from '../environments.ts'
 import { converge } from '../kubernetes.ts'
 import { type Started, startNodes, type TestNode } from '../nodes.ts'
@@ -36,9 +37,11 @@ async function writeAdditions(folder: string): Promise<void> {
     mkdirSync(dirname(join(folder, path)), { recursive: true })
     return join(folder, path)
   }
-  writeFileSync(at('etc/cluster-os/seed.yml'), shop.operator.seed('room'), { mode: 0o600 })
+  const seed = shop.operator.seed('room')
+  writeFileSync(at('etc/cluster-os/seed.yml'), seed, { mode: 0o600 })
   const index = readIndex(IMAGE.image) ?? assert.fail('the image has no packed files')
-  for (const file of choosePacked(IMAGE.image, index, [RELEASED.distribution.marker]).files) {
+  for (const file of choosePacked(IMAGE.image, index, parseSeed(seed, 'the seed').services ?? [])
+    .files) {
     copyFileSync(file, at(`var/lib/cluster-os-image/packed/${basename(file)}`))
   }
   const devices = 'lab-devices.service'
@@ -89,12 +92,13 @@ test('all default services start without internet, and every row of selftest pas
   await converge(node)
   const operator = await Environments.on(node, { desired: shop })
   await operator.operated('user add demo')
-  await operator.addPacked('demo')
   await converge(node)
   const { exitCode, stdout, stderr } = await node.sh('cluster-os selftest --wait')
   assert.equal(exitCode, 0, stdout + stderr)
   assert.doesNotMatch(stdout, /skipped/)
   assert.match(stdout, /notebook/)
 })
+
+test("the first user's notebook draws a plot from a pandas table", () => assertFirstPlot(node))
 
 test.run()

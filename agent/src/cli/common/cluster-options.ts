@@ -35,6 +35,7 @@ const OPERATING = {
     ['--ipv4 <network>', 'init: the mesh network, 10.A.0.0/16'],
     [`--${RELEASED.distribution.flag} <distribution>`, 'init: k3s (the default) or upstream'],
     ['--services <names>', 'init: the built-in services that are on: all, none or a list (all)'],
+    ['--no-science', 'init: sticks and setup leave out the environment science'],
     ...saying([EXPIRES], { '--expires': 'init: validity of the operator key (365d)' }),
     ...saying(ROOT_KEY, {
       '--root-key': 'init: write the root key there; rotate-root: the current root key',

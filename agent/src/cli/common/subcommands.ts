@@ -31,7 +31,7 @@ export function refuseStray(
     const actions = Object.hasOwn(rows, name) ? rows[name] : undefined
     // cac gives true for a --no- flag that was not typed.
     if (actions === undefined || value === undefined || actions.includes(action)) continue
-    if (['coordinate', 'wifi'].includes(name) && value === true) continue
+    if (['coordinate', 'science', 'wifi'].includes(name) && value === true) continue
     const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
     throw new ClusterError('USAGE', `${command} has no --${flag}`, {
       hint: `it is for ${actions.join(', ')}`,

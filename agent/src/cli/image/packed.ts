@@ -12,6 +12,8 @@ export interface Part {
   readonly title: string
   /** It is needed only by clusters of this distribution. */
   readonly distribution?: string
+  /** It is only for clusters that have this among their services. */
+  readonly marker?: string
   /** Beside the image. None where it was not packed. */
   readonly files: readonly string[]
 }
@@ -59,8 +61,9 @@ export function choosePacked(
 ): { readonly files: string[]; readonly missing: Part[] } {
   const isUpstream = services.includes(RELEASED.distribution.marker)
   const fitting = parts.filter(
-    ({ distribution }) =>
-      distribution === undefined || (distribution === 'upstream') === isUpstream,
+    ({ distribution, marker }) =>
+      (distribution === undefined || (distribution === 'upstream') === isUpstream) &&
+      (marker === undefined || services.includes(marker)),
   )
   return {
     files: fitting.flatMap(({ files }) => files.map((name) => join(dirname(image), name))),

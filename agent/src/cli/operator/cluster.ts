@@ -52,6 +52,8 @@ export interface ClusterFlags extends OperatingFlags {
   readonly name?: string
   readonly ipv4?: string
   readonly services?: string
+  /** False with --no-science. */
+  readonly science?: boolean
   readonly [RELEASED.distribution.flag]?: string
   readonly identity?: string
   readonly newRootKey?: string
@@ -62,6 +64,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   name: ['init'],
   ipv4: ['init'],
   services: ['init'],
+  science: ['init'],
   [RELEASED.distribution.flag]: ['init'],
   expires: ['init'],
   identity: ['init', 'rotate-root'],
@@ -158,11 +161,17 @@ function freshStore(folder: string): Store {
   return store
 }
 
+export function firstEnvironmentOf(flags: ClusterFlags): string[] {
+  const { role, marker } = RELEASED.firstEnvironment
+  return flags.science !== false && servicesOf(flags).includes(role) ? [marker] : []
+}
+
 const DEFAULTS_MARKERS: string[] = RELEASED.newDefaults.map(({ marker }) => marker)
+const UNLISTED = [...DEFAULTS_MARKERS, RELEASED.firstEnvironment.marker]
 
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
   const { name, folder, rootFile, ipv4, lastsS, store } = requestOf(flags, context)
-  const services = [...servicesOf(flags), ...distributionOf(flags)]
+  const services = [...servicesOf(flags), ...distributionOf(flags), ...firstEnvironmentOf(flags)]
   // Without services, seeds keep the form that the first release reads.
   if (services.length > 0) services.push(...DEFAULTS_MARKERS)
   const password = await newPasswordOf(
@@ -256,7 +265,7 @@ function toldOf(
     ...(networksInUse().has(ipv4) ? [OVERLAP] : []),
     `operator key: ${folder.operatorKeyFile}, valid until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
-    `services: ${services.filter((each) => !DEFAULTS_MARKERS.includes(each)).join(', ') || 'none'}`,
+    `services: ${services.filter((each) => !UNLISTED.includes(each)).join(', ') || 'none'}`,
     'Back up the root key outside the cluster: without it you cannot add or revoke',
     'operators.',
   ]

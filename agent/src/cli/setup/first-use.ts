@@ -1,4 +1,4 @@
-// What a cluster gets once it has nodes: its name, a time zone, a first user and test jobs.
+// What a cluster with nodes gets: its name, a time zone, a user, an environment and test jobs.
 import { UIDS } from '../../cluster/config/users.ts'
 import { isSshKey } from '../../cluster/identity/files/seed-file.ts'
 import { RELEASED } from '../../cluster/services/released.ts'
@@ -69,7 +69,7 @@ function askZone(isNew: boolean, dialog: Dialog): Promise<string> {
 
 /** `host`: the member that the commands work through. */
 export function firstUseSteps(target: Target, host: string, dialog: Dialog): Step[] {
-  const { user = 'none', timezone = 'keep' } = dialog.state.answers
+  const { user = 'none', timezone = 'keep', method } = dialog.state.answers
   const via = ['--via', host, ...target.words]
   const set = (key: 'timezone' | 'title', value: string, title: string): Step => {
     const { role, setting } = RELEASED[key]
@@ -78,6 +78,14 @@ export function firstUseSteps(target: Target, host: string, dialog: Dialog): Ste
   }
   const isOwn = target.clusterId === undefined || dialog.state.done.includes(KEYS_CREATED)
   const hasPages = isOwn && target.services.includes(RELEASED.title.role)
+  const { command, name, marker } = RELEASED.firstEnvironment
+  // A stick has brought it.
+  const lacksEnvironment = isOwn && method === 'ssh' && target.services.includes(marker)
+  const environment: Step = {
+    title: `add the environment ${name}, which a node downloads`,
+    id: `environment ${name}`,
+    argv: ['cluster-os', command, 'add', name, '--wait', ...via],
+  }
   const as = user === 'none' ? [] : ['--user', user]
   return [
     ...(hasPages
@@ -85,6 +93,7 @@ export function firstUseSteps(target: Target, host: string, dialog: Dialog): Ste
       : []),
     ...(timezone === 'keep' ? [] : [set('timezone', timezone, 'set the time zone')]),
     ...(user === 'none' ? [] : [userStep(user, via, dialog)]),
+    ...(lacksEnvironment && dialog.flags.science !== false ? [environment] : []),
     { title: 'run test jobs', argv: ['cluster-os', 'selftest', '--wait', ...as, ...via] },
   ]
 }

@@ -4,7 +4,7 @@ import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import { RELEASED } from '../../cluster/services/released.ts'
 import { clusterNames, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
-import { distributionOf, servicesOf } from '../operator/cluster.ts'
+import { distributionOf, firstEnvironmentOf, servicesOf } from '../operator/cluster.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import type { Step } from './steps.ts'
 
@@ -43,8 +43,9 @@ export async function askTarget(dialog: Dialog): Promise<Target> {
     services: flags.services ?? state.answers.services ?? 'all',
     [DISTRIBUTION]: distribution,
   }
-  const init = { ...chosen, verbosity: 0 }
-  const services = [...servicesOf(init), ...distributionOf(init)]
+  if (flags.science === false) state.answers.leftOut = RELEASED.firstEnvironment.name
+  const init = { ...chosen, science: state.answers.leftOut === undefined, verbosity: 0 }
+  const services = [...servicesOf(init), ...distributionOf(init), ...firstEnvironmentOf(init)]
   Object.assign(state.answers, chosen)
   // Steps that were done with keys which have since been deleted do not count.
   state.done.length = 0
@@ -68,8 +69,9 @@ export async function keySteps(target: Target, dialog: Dialog): Promise<Step[]> 
   }
   let password = ''
   const askSecret = (): Promise<string> => Promise.resolve(password)
-  const { services = 'all' } = state.answers
+  const { services = 'all', leftOut } = state.answers
   const choices = [`--${DISTRIBUTION}`, distribution, '--services', services]
+  if (leftOut !== undefined) choices.push('--no-science')
   const step: Step = {
     title: "create the cluster's keys",
     argv: ['cluster-os', 'cluster', 'init', '--name', name, ...choices],

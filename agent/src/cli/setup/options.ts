@@ -21,6 +21,7 @@ export const SETUP_OPTIONS: readonly Option[] = [
   ['--password-file <file>', "file with the password of the cluster's keys"],
   ['--services <names>', 'the built-in services of a new cluster: all, none or a list (all)'],
   [`--${RELEASED.distribution.flag} <distribution>`, 'upstream (the default here) or k3s'],
+  ['--no-science', 'a new cluster gets no environment science, with numpy and pandas'],
   ['-C, --check', 'ask and check, then only print the commands'],
   ['--restart', 'forget the answers of an unfinished setup'],
 ]
@@ -39,6 +40,7 @@ type Answered =
   | 'sshKey'
   | 'timezone'
   | 'services'
+  | 'leftOut'
   | typeof RELEASED.distribution.flag
 
 export type Answers = Partial<Record<Answered, string>>
@@ -46,6 +48,8 @@ export type Answers = Partial<Record<Answered, string>>
 export interface SetupFlags extends Readonly<Answers> {
   readonly verbosity: number
   readonly acceptHostKeys?: boolean
+  /** False with --no-science, which is saved as `leftOut`. */
+  readonly science?: boolean
   readonly force?: boolean
   readonly check?: boolean
   readonly restart?: boolean

@@ -31,6 +31,13 @@ export const RELEASED = {
     vars: { kubernetes_distribution: 'upstream' },
     tested: 'Setup proposes Debian 13 and upstream Kubernetes: only this combination has been run.',
   },
+  /** A new cluster's environment. The stick carries it if `cluster init` has stored the marker. */
+  firstEnvironment: {
+    role: 'environments',
+    command: 'env',
+    name: 'science',
+    marker: 'environment-science',
+  },
   /** `cluster init` stores these markers too. `status` offers the values to clusters without one. */
   newDefaults: [
     { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
