@@ -7,7 +7,8 @@
           'is_thorough': role_settings.slurm_try_settings} | to_json }}
   check_mode: false
   changed_when: false
-  when: packages_missing.stdout == '' or not ansible_check_mode
+  # A check may have no Python yet.
+  when: slurm_is_installed or not ansible_check_mode
 
 - name: Create the folder for the jobs' temporary files in slurm_tmp_disk
   file: {path: "{{ slurm_tmp }}", state: directory, owner: root, group: root, mode: '1733'}

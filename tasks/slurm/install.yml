@@ -55,6 +55,9 @@
 - import_tasks: ../lib/missing-packages.yml
   vars: {packages_wanted: "{{ slurm_packages }}"}
 
+- name: Record whether the packages are there
+  set_fact: {slurm_is_installed: "{{ packages_missing.stdout == '' }}"}
+
 - name: Fetch the package lists
   apt: {update_cache: true, lock_timeout: 900}
   when: packages_missing.stdout != ''
