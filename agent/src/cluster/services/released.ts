@@ -41,8 +41,10 @@ export const RELEASED = {
   /** `cluster init` stores these markers too. `status` offers the values to clusters without one. */
   newDefaults: [
     { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
-    { marker: 'defaults-3', vars: { memory_budget: true, slurm_private_tmp: true } },
-    { marker: 'defaults-4', vars: { slurm_salloc_shell: true } },
+    {
+      marker: 'defaults-3',
+      vars: { memory_budget: true, slurm_private_tmp: true, slurm_salloc_shell: true },
+    },
   ],
   /** How `status` offers each of them. */
   purposes: {

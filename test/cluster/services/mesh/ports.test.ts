@@ -63,7 +63,7 @@ const suggested = (text: string, services: string[]) =>
 test('a new cluster has the new defaults, and an older one is offered them until it decides', () => {
   const [older, newer, decided] = [
     ['users'],
-    ['users', 'defaults-2', 'defaults-3', 'defaults-4'],
+    ['users', 'defaults-2', 'defaults-3'],
     'vars: {user_ports: lan}',
   ]
   assert.deepEqual(varsOf('', newer), {
