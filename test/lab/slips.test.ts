@@ -18,6 +18,7 @@ const lab = new ServicesLab()
 type Slips = Record<string, [object, RegExp]>
 
 const PEM = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'
+const OIDC = { issuer: 'https://localhost/site', client_id: 'hub', ca: PEM }
 const inSlurm = (slurm_settings: object, key: string): Slips['slurm'] => [
   { slurm_settings },
   new RegExp(`refuses slurm_settings.${key}:`),
@@ -40,6 +41,8 @@ const ROUNDS: Slips[] = [
   {
     slurm: inSlurm({ Prolog: '/usr/local/bin/prolgo' }, 'Prolog'),
     system: [{ system_dns_servers: ['10.0.0.256'] }, /system_dns_servers: /],
+    shared: [{ shared_nfs: 'localhost:/srv/typo' }, /shared_nfs cannot be mounted/],
+    jupyterhub: [{ jupyterhub_oidc: OIDC }, /cannot use jupyterhub_oidc.ca/],
   },
   {
     slurm: [{ slurm_mpi_network: '192.168.1.0/42' }, /slurm_mpi_network cannot be/],
@@ -80,7 +83,7 @@ async function assertAnswering(): Promise<void> {
   for (const node of lab.nodes) {
     assert.equal(await lab.as('demo', `squeue -h -j ${job} -o %T`, node), 'RUNNING')
   }
-  await lab.as('demo', 'srun -t 2 true')
+  await lab.as('demo', 'srun -t 2 touch /shared/home/demo/.slips; rm .slips')
   await lab.node.read(`curl -fsk ${lab.hubUrl}/hub/health && cluster-os monitoring alerts`)
 }
 

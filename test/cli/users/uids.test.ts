@@ -97,6 +97,7 @@ test('going back hands out no uid twice, and the history says who changed what',
   await change('user remove tom')
   assert.equal(await change('config revert 2 --same-person --no-wait'), first)
   assert.match(await refusal('config revert 99'), /no version 99/)
+  assert.match(await config('revert --check'), /^\+\+\+ .*version 5$/m)
   assert.match(await config('history'), /^6 .* operator .* ed25519:\w{12}$/m)
   const second = (await config('history --diff')).split(/^version /m).at(-2) ?? ''
   assert.match(second, /^2, signed .* by operator, key ed25519:\w{64}\n[^]*^-vars.*\n\+users/m)

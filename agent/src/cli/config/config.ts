@@ -23,9 +23,8 @@ const FORMS: Readonly<Record<string, readonly [string, number]>> = {
   set: ['KEY VALUE', 2],
   unset: ['KEY', 1],
   edit: ['no word', 0],
-  revert: ['VERSION', 1],
 }
-const EDITING = [...Object.keys(FORMS), 'enable']
+const EDITING = [...Object.keys(FORMS), 'enable', 'revert']
 
 /** Flags that mean something to some actions only. */
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
@@ -61,15 +60,12 @@ export async function configCommand(
   const [form, count] = FORMS[act] ?? ['at most one word', Math.min(words.length, 1)]
   if (words.length !== count) {
     throw new ClusterError('USAGE', `config ${act} takes ${form}`, {
-      hint:
-        act === 'revert'
-          ? 'to list the versions: cluster-os config history'
-          : 'quote a value with spaces; see: cluster-os help config',
+      hint: 'quote a value with spaces; see: cluster-os help config',
     })
   }
   if (act === 'edit') return editConfig(flags, context)
   if (act === 'set' || act === 'unset') return setConfig(which ?? '', value, flags, context)
-  if (act === 'revert') return revert(which ?? '', flags, context)
+  if (act === 'revert') return revert(which, flags, context)
   if (act === 'apply') return applyConfig(which, flags, context)
   if (act === 'settings') return listSettings(which, flags, context)
   if (act === 'seal') return sealCommand(which, flags, context)
@@ -81,10 +77,15 @@ export async function configCommand(
   return 0
 }
 
-/** Signs an earlier document as a new version. */
-async function revert(which: string, flags: ConfigFlags, context: CommandContext): Promise<number> {
+/** Signs an earlier document as a new version; by default the one before the active one. */
+async function revert(
+  given: string | undefined,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<number> {
   waitLimitMs({ ...flags, wait: flags.wait !== false })
   const view = await activeConfig(flags, context)
+  const which = given ?? String(Math.max((view.version ?? 0) - 1, 0))
   const document = versionOf(which, view).text
   return changeConfig({ document, name: `version ${which}`, isEarlier: true }, view, flags, context)
 }

@@ -99,7 +99,7 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'apply FILE': 'replace it by a file',
     history: 'list the latest versions',
     'diff [FILE|VERSION]': 'compare it with a file or an earlier version',
-    'revert VERSION': 'go back to an earlier version, and wait for the nodes',
+    'revert [VERSION]': 'undo the last change, or go back to VERSION; waits for the nodes',
     'seal [FILE]': 'encrypt a secret for use in it',
   },
   user: {
