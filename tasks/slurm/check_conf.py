@@ -41,6 +41,8 @@ NOT_TRIED = re.compile(
 )
 NEEDS_DATABASE = re.compile(r"slurmdbd|database|accounting|TRES")
 CUT_OFF = ["unshare", "--net", "--pid", "--fork", "--kill-child"]
+# With 127.0.0.1 alone, glibc gives the controller no address to listen on.
+LOOPBACK = "ip link set lo up; ip address add 127.0.0.2/8 dev lo"
 STARTED = "Running as primary controller"
 # SLURM would wait a minute for it.
 LACKS_FILE = re.compile(r"cannot stat file [^:]+")
@@ -93,7 +95,7 @@ def start(lines: list[str]) -> str:
         own = [f"StateSaveLocation={state}", f"SlurmctldPidFile={state}/pid"]
         conf = write_conf(folder, own + [each for each in lines if not NOT_TRIED.match(each)])
         # Not by exec: a process that changes its user no longer dies with its parent.
-        script = f'ip link set lo up; timeout {2 * LIMIT_S} slurmctld -D -f "$0"; exit'
+        script = f'{LOOPBACK}; timeout {2 * LIMIT_S} slurmctld -D -f "$0"; exit'
         with log.open("w") as output:
             argv = [*CUT_OFF, "sh", "-c", script, str(conf)]
             trial = subprocess.Popen(argv, stdout=output, stderr=output)

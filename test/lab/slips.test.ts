@@ -18,7 +18,7 @@ const lab = new ServicesLab()
 type Slips = Record<string, [object, RegExp]>
 
 const PEM = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'
-const OIDC = { issuer: 'https://localhost/site', client_id: 'hub', ca: PEM }
+const OIDC = { issuer: 'https://localhost/site', client_id: 'hub' }
 const inSlurm = (slurm_settings: object, key: string): Slips['slurm'] => [
   { slurm_settings },
   new RegExp(`refuses slurm_settings.${key}:`),
@@ -42,7 +42,7 @@ const ROUNDS: Slips[] = [
     slurm: inSlurm({ Prolog: '/usr/local/bin/prolgo' }, 'Prolog'),
     system: [{ system_dns_servers: ['10.0.0.256'] }, /system_dns_servers: /],
     shared: [{ shared_nfs: 'localhost:/srv/typo' }, /shared_nfs cannot be mounted/],
-    jupyterhub: [{ jupyterhub_oidc: OIDC }, /cannot use jupyterhub_oidc.ca/],
+    jupyterhub: [{ jupyterhub_oidc: OIDC }, /jupyterhub_oidc needs/],
   },
   {
     slurm: [{ slurm_mpi_network: '192.168.1.0/42' }, /slurm_mpi_network cannot be/],
