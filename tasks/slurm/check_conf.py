@@ -39,7 +39,7 @@ NOT_TRIED = re.compile(
     r"Include .*/accounting\.conf",
     re.I,
 )
-NEEDS_DATABASE = re.compile(r"slurmdbd|database|accounting|TRES")
+NEEDS_DATABASE = re.compile(r"slurmdbd|database|accounting|\btres\b|TRES")
 CUT_OFF = ["unshare", "--net", "--pid", "--fork", "--kill-child"]
 # With 127.0.0.1 alone, glibc gives the controller no address to listen on.
 LOOPBACK = "ip link set lo up; ip address add 127.0.0.2/8 dev lo"
