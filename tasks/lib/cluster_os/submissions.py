@@ -6,7 +6,7 @@ NAME+TIME. The time is in that name, so it survives a restore from the backup.
 
 import os
 import pwd
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -121,7 +121,9 @@ def check_sizes(sizes: dict[str, int]) -> None:
         )
 
 
-def gather(source: Path, ignored: Collection[str] = ()) -> tuple[dict[str, bytes], list[str]]:
+def gather(
+    source: Path, is_ignored: Callable[[Path], bool] = lambda _: False
+) -> tuple[dict[str, bytes], list[str]]:
     """Reads the caller's file or folder, without hidden files. Also gives what it has left out."""
     if not source.exists():
         raise Failure(f"there is no file or folder {source}")
@@ -131,7 +133,7 @@ def gather(source: Path, ignored: Collection[str] = ()) -> tuple[dict[str, bytes
     while waiting:
         path = waiting.pop()
         name = str(path.relative_to(top))
-        if path.name.startswith(".") or path.name == "__pycache__" or name in ignored:
+        if path.name.startswith(".") or path.name == "__pycache__" or is_ignored(path):
             continue
         if (count := count + 1) > MAX_ENTRIES:
             raise Failure(f"it has {TOO_MANY}")

@@ -14,6 +14,7 @@ from cluster_os.hand_in import own_courses
 from cluster_os.submissions import STAMP
 from cluster_os.system import Failure
 from nbgrader.exchange import default
+from nbgrader.utils import ignore_patterns
 
 from . import student
 from .kernels import kernel_for, sandbox_kernels
@@ -75,8 +76,14 @@ class Submit(InCourse, default.ExchangeSubmit):
     def copy_files(self) -> None:
         course = self.coursedir.course_id
         source, cache = Path(self.src_path), Path(self.cache, course)
+        # Without max_file_size: work that is too large is refused, not handed in without a file.
+        ignored = ignore_patterns(self.coursedir.ignore, self.coursedir.include, None, self.log)
+
+        def is_ignored(path: Path) -> bool:
+            return bool(ignored(str(path.parent), [path.name]))
+
         try:
-            stored, skipped = student.submit(course, source, cache, self.strict)
+            stored, skipped = student.submit(course, source, cache, self.strict, is_ignored)
         except Failure as failure:
             self.fail(str(failure))
         for each in skipped:

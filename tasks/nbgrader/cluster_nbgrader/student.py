@@ -9,6 +9,7 @@ import pwd
 import secrets
 import shutil
 import sqlite3
+from collections.abc import Callable
 from contextlib import closing, suppress
 from datetime import datetime, timezone
 from pathlib import Path
@@ -45,12 +46,18 @@ def cache_of(course: str) -> Path:
 
 
 def submit(
-    course: str, source: Path, cache: Path, is_strict: bool = True
+    course: str,
+    source: Path,
+    cache: Path,
+    is_strict: bool = True,
+    is_ignored: Callable[[Path], bool] = lambda _: False,
 ) -> tuple[Submission, list[str]]:
     """Hands in the folder of an assignment. Also gives what it has left out."""
     with submissions.unchanged_on_failure():
         expected = notebooks_in(released(course, source.name))
-        files, skipped = submissions.gather(source, IGNORED)
+        files, skipped = submissions.gather(
+            source, lambda path: str(path.relative_to(source)) in IGNORED or is_ignored(path)
+        )
         missing = [each for each in expected if each not in files]
         if missing and is_strict:
             raise Failure(

@@ -77,6 +77,17 @@ export function submittingTests(test: Suite, lab: CourseLab): void {
     }
   })
 
+  test("nbgrader: submit follows nbgrader's settings for ignored files and missing notebooks", async () => {
+    const files = `nbgrader fetch_assignment ps1 --course algebra; cd algebra/ps1
+      mv p.ipynb q.ipynb; touch a.tmp`
+    await lab.as('lise', files)
+    const words = `cd algebra/ps1; nbgrader submit ps1 --CourseDirectory.ignore='*.tmp'`
+    assert.match(await refusal(lab, 'lise', words), /p\.ipynb is missing/)
+    await lab.as('lise', `${words} --ExchangeSubmit.strict=False; cd; rm -r algebra/ps1`)
+    const stored = await lab.as('lise', 'ls algebra-shared/receipts/lise@*/ps1+*')
+    assert.equal(stored, 'q.ipynb\nsubmission_secret.txt')
+  })
+
   test('nbgrader: collect takes the time from the system, and follows no link', async () => {
     await lab.as('ada', 'echo secret >key')
     await Promise.all([
