@@ -116,9 +116,9 @@ test('right values of slurm_settings pass the trial', async () => {
 test("a wrong key of apps_quota leaves the users' quota", async () => {
   const packed = await packedFor(['apps'])
   for (const node of lab.nodes) await copyPacked(node, packed)
-  await lab.operate('user add ada --groups pods')
+  await lab.operate('user add pia --groups pods')
   await lab.operator.operated("config set roles.apps '{state: on, vars: {apps_group: pods}}'")
-  const quota = "kubectl -n user-ada get quota -o 'jsonpath={..spec.hard.pods}' | grep -x 20"
+  const quota = "kubectl -n user-pia get quota -o 'jsonpath={..spec.hard.pods}' | grep -x 20"
   await untilThere(lab.node, quota)
   await apply({ apps: [{ apps_group: 'pods', apps_quota: { pod: 50 } }, /apps_quota cannot be/] })
   await lab.node.read(quota)

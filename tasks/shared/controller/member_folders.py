@@ -12,6 +12,10 @@ from group_folders import GROUPS, claim, make_folder
 from namesakes import swap_home
 from view import View
 
+# By a name of this node's own. If another node looks up a link while a brick makes it, GlusterFS
+# can end with two different links of that name, and then answers it with an input/output error.
+LINK = 'ln -sfT "$1" "$2"; mv -nT "$2" "$3" || :; rm -f "$2"'
+
 
 def make_hand_in(course: Path, name: str, uid: int, teachers: int, former_uids: list[int]) -> None:
     """The student writes it, and the teachers read it. Several nodes may do this at once."""
@@ -52,6 +56,7 @@ def make(
                 make_hand_in(GROUPS / group, name, account.pw_uid, teachers, former_uids)
             # Relative, so that a program that reads a brick does not enter the mount.
             if not os.path.lexists(link):
-                as_user("ln", "-sT", os.path.relpath(GROUPS / group, home), str(link))
+                target, draft = os.path.relpath(GROUPS / group, home), f".link-{view.address}"
+                as_user("sh", "-ec", LINK, "sh", target, str(home / draft), str(link))
         except (Failure, FileExistsError, PermissionError) as error:
             log(f"the folders of {name} in {group} are left as they are: {error}")
