@@ -44,6 +44,7 @@ test('a plain role is named after its folder, takes its dependencies, and asks f
   write('roles/acme.my_web/tasks/main.yml', TASK)
   write('roles/acme.my_web/meta/main.yml', 'dependencies: [{role: base}]\n')
   write('roles/acme.my_web/tests/test.yml', 'not: [a playbook\n')
+  write('roles/acme.my_web/vars/Arch Linux.yml', 'port: 81\n')
   write('roles/base/tasks/main.yml', TASK)
   const words = there('deploy HOME/roles/acme.my_web -e port=80 -e tag=1.10')
   const { error, stdout, asked } = await call(words, PASSWORD)

@@ -33,6 +33,8 @@ export interface RoleSource {
 
 /** What Ansible reads of a role; its tests, CI files and documentation stay behind. */
 const ROLE_PARTS = /^(?:tasks|handlers|defaults|vars|files|templates|meta)(?:\/|$)/
+/** Such as `vars/Arch Linux.yml`. A bundle's names have no spaces, and nor have Debian and Ubuntu. */
+const OF_OTHER_SYSTEM = /^vars\/[^/]* [^/]*\.ya?ml$/
 
 const MAX_SEARCHED = 1000
 const MAX_SEARCHED_BYTES = 5 * 2 ** 20
@@ -132,7 +134,7 @@ function withDependencies(folder: string, found: Set<string>): Set<string> {
 /** `below`: where a plain role goes in the bundle; empty for a folder that is taken whole. */
 function filesOf(folder: string, below: string): TreeFile[] {
   const isMeant = (path: string): boolean =>
-    below === '' ? path !== '.git' && !/^[^/]*\.bundle$/.test(path) : ROLE_PARTS.test(path)
+    below === '' ? path !== '.git' && !/^[^/]*\.bundle$/.test(path) : ROLE_PARTS.test(path) && !OF_OTHER_SYSTEM.test(path)
   const files: TreeFile[] = []
   let all = 0
   for (const { path, kind, isExecutable, bytes } of entriesBelow(folder, isMeant)) {
