@@ -85,7 +85,7 @@ export function submittingTests(test: Suite, lab: CourseLab): void {
     assert.match(await refusal(lab, 'lise', words), /p\.ipynb is missing/)
     await lab.as('lise', `${words} --ExchangeSubmit.strict=False; cd; rm -r algebra/ps1`)
     const stored = await lab.as('lise', 'ls algebra-shared/receipts/lise@*/ps1+*')
-    assert.equal(stored, 'q.ipynb\nsubmission_secret.txt')
+    assert.equal(stored, 'data\nq.ipynb\nsubmission_secret.txt')
   })
 
   test('nbgrader: collect takes the time from the system, and follows no link', async () => {
