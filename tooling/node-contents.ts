@@ -65,7 +65,7 @@ export const IMAGE_ONLY = {
     reason: "Docker sets a container's addresses and mounts its /etc/resolv.conf",
     packages: ['systemd-resolved'],
     files: words(`etc/systemd/network/80-cluster-os.network
-      etc/systemd/resolved.conf.d/cluster-os.conf`),
+      etc/systemd/resolved.conf.d/cluster-os-image.conf`),
     maskedUnits: ['systemd-networkd-wait-online.service'],
   },
   wireless: {
