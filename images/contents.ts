@@ -1,5 +1,5 @@
-// Reads a finished image without mounting it: its files, its packages, and whether it holds
-// anything that two machines must not share.
+// Reads a finished image: its files, its packages, and whether it holds anything that two machines
+// must not share.
 import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from '../tooling/command.ts'
@@ -28,6 +28,24 @@ const PRIVATE = [
   'var/lib/systemd/random-seed',
   'var/log/journal/*',
 ]
+
+/** A live PC holds its root in memory, and starts its kernel from the stick. */
+const NOT_LIVE = ['boot/*', 'usr/share/locale/*', 'usr/share/info/*', 'var/cache/apt/*.bin']
+
+/** Through a mount, as debugfs drops set-user-id bits, capabilities and hard links. */
+export async function squashRoot(disk: string, file: string): Promise<void> {
+  const start = await $`partx --noheadings --output START --nr 1 ${disk}`
+  const [root, offset] = [`${disk}.root`, `offset=${Number(start.stdout) * 512}`]
+  await run(['mount', '-o', `ro,noload,loop,X-mount.mkdir,${offset}`, disk, root])
+  try {
+    // Larger blocks would pack better, and make each page fault slower.
+    const packing = ['-comp', 'zstd', '-Xcompression-level', '12', '-b', '256K']
+    const quiet = ['-noappend', '-quiet', '-no-progress']
+    await run(['mksquashfs', root, file, ...packing, ...quiet, '-wildcards', '-e', ...NOT_LIVE])
+  } finally {
+    await run(['umount', root])
+  }
+}
 
 export async function extractFiles(disk: string, root: string): Promise<void> {
   const table = (await $`partx --noheadings --raw --output NR,START ${disk}`).stdout

@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
+import { liveFilesOf } from '../agent/src/cli/image/live.ts'
 import { ClusterError } from '../agent/src/shared/errors.ts'
 import { ensurePackage } from '../tooling/node-package.ts'
 import { ROOT } from '../tooling/paths.ts'
@@ -29,7 +30,7 @@ import {
 import type { BaseImage } from './base/base-image.ts'
 import { debianBase } from './base/debian.ts'
 import { ubuntuBase } from './base/ubuntu.ts'
-import { extractFiles, installedPackages, privateFiles } from './contents.ts'
+import { extractFiles, installedPackages, privateFiles, squashRoot } from './contents.ts'
 import { type Manifest, packageDifferences, pinsOf, readManifest } from './manifest.ts'
 import { BASES, type Base, packagesOf } from './packages.ts'
 import { packerVersion, runPacker } from './packer.ts'
@@ -41,6 +42,8 @@ export interface ImageFiles {
   readonly installer: string
   /** The installer's files for a boot from the network. */
   readonly netboot: string
+  /** For `usb --live`: the root file system, and its counterparts of the last two. */
+  readonly live: { readonly root: string; readonly starter: string; readonly netboot: string }
   readonly manifest: string
   /** The package that is installed in the image. */
   readonly deb: string
@@ -55,6 +58,7 @@ const DISK_TOOLS = {
   debugfs: 'e2fsprogs',
   cpio: 'cpio',
   zstd: 'zstd',
+  mksquashfs: 'squashfs-tools',
 }
 export const PACKER_TOOLS = {
   packer: 'packer',
@@ -78,6 +82,7 @@ export function imageFiles(base: Base, folder = join(DIST, 'image', base)): Imag
     image: join(folder, `${name}.img.zst`),
     installer: join(folder, `${name}-installer.img`),
     netboot: join(folder, `${name}-netboot.tar`),
+    live: liveFilesOf(join(folder, `${name}.img.zst`)),
     manifest: join(folder, `${name}.manifest.json`),
     deb: join(folder, `cluster-os_${VERSION}_amd64.deb`),
     licences: join(folder, `${name}-licences.tar.gz`),
@@ -179,20 +184,21 @@ async function pack(disk: string, root: string, files: ImageFiles): Promise<void
   say('compressing the image')
   await run(['zstd', '-q', '-T0', '-o', files.image, disk])
   say('assembling the installer')
-  const environment = `${disk}.env`
-  const values = [
-    `IMAGE_NAME=${files.name}`,
-    `IMAGE_BYTES=${statSync(disk).size}`,
-    `IMAGE_BLAKE2=${await digestOf(files.image, 'blake2b512')}`,
-  ]
-  writeFileSync(environment, `${values.join('\n')}\n`)
-  await run([
-    join(import.meta.dirname, 'installer/assemble'),
-    root,
-    environment,
-    files.installer,
-    files.netboot,
-  ])
+  const assemble = async (kind: string, sized: string, read: string, made: string[]) => {
+    const environment = `${disk}.env`
+    const values = [
+      `IMAGE_NAME=${files.name}`,
+      `IMAGE_BYTES=${statSync(sized).size}`,
+      `IMAGE_BLAKE2=${await digestOf(read, 'blake2b512')}`,
+    ]
+    writeFileSync(environment, `${values.join('\n')}\n`)
+    await run([join(import.meta.dirname, 'installer/assemble'), kind, root, environment, ...made])
+  }
+  await assemble('install', disk, files.image, [files.installer, files.netboot])
+  say('packing the root for live sticks')
+  const { live } = files
+  await squashRoot(disk, live.root)
+  await assemble('live', live.root, live.root, [live.starter, live.netboot])
   const texts = filesIn(join(root, 'usr/share'), ['doc/*/copyright', 'common-licenses/*'])
   await run(['tar', '-czf', files.licences, '-C', join(root, 'usr/share'), ...texts])
   await writeSums(files.folder)

@@ -37,6 +37,7 @@ await main(async () => {
     image,
     installer,
     netboot,
+    ...Object.values(files.live),
     manifest,
     licences,
     deb,

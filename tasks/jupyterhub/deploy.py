@@ -21,6 +21,7 @@ from typing import Any
 
 from cluster_os import site_proxy
 from cluster_os.controller import Controller
+from cluster_os.live import NOTICE
 from cluster_os.system import Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, Values, View
 
@@ -279,6 +280,8 @@ class Hub(Controller):
             write_accounts(view.users, settings["homes"])
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}
+        if notice := read_text(NOTICE):
+            live["notice"] = notice
         write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
         settings, prefix = read_settings(), view.environment("jupyter")
         add_cluster(settings, view)

@@ -14,7 +14,7 @@
     if ip -4 route show root 10.42.0.0/15 | grep -qvE ' dev (cni0|flannel|kube-)'; then overlaps=true; fi
     printf '{"cpus": %s, "cores": %s, "memory_mb": %s, "container": %s, "overlaps": %s}' \
       "$(nproc --all)" "$(lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l)" \
-      "$(awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo)" $container $overlaps
+      "$(sh -c {{ lookup('file', '../lib/memory-mb') | quote }})" $container $overlaps
   register: kubernetes_probe
   check_mode: false
   changed_when: false

@@ -33,7 +33,7 @@
     printf '{"hostname": "%s", "cpus": "%s", "cores": "%s", "memory_mb": "%s", "gpus": [%s], "container": %s, "cgroups": %s}' \
       "$(hostname -s | tr -c 'A-Za-z0-9\n-' '?')" "$(nproc --all)" \
       "$(lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l)" \
-      "$(awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo)" "${gpus%,}" $container $cgroups
+      "$(sh -c {{ lookup('file', '../lib/memory-mb') | quote }})" "${gpus%,}" $container $cgroups
   register: slurm_probe
   check_mode: false
   changed_when: false

@@ -6,7 +6,7 @@
 - name: Read the cores and the memory
   shell: | # noqa risky-shell-pipe
     lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l
-    awk '/^MemTotal:/ { printf "%.0f", int($2 / 1024) }' /proc/meminfo
+    sh -c {{ lookup('file', '../lib/memory-mb') | quote }}
   register: users_probe
   check_mode: false
   changed_when: false

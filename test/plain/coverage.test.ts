@@ -13,6 +13,9 @@ const test = suite('plain/coverage')
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   usb: 'needs the image; lab/vm/install.test.ts runs it with only --seed and -o, to a file',
   'cluster-os usb cluster-os.img.zst --seed seed.yml -o /dev/sdX': 'not run: needs a stick',
+  'live prepare': 'is of use only with the image; lab/vm/live.test.ts runs it',
+  'cluster-os live prepare --out first.yml --user ada --ask-user-password --until 18:00 --timezone Europe/Berlin':
+    'as live prepare',
   'disk add': 'not run: needs a disk; lab/vm/upkeep.test.ts runs it with --erase and --force',
   'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
   'backup rotate-password': 'lab/lost-machine.test.ts runs it, as revoke prints it',

@@ -131,8 +131,12 @@ export function addAgentRows(add: Add, flagsOf: FlagsOf, context: CommandContext
 
 /** The installer stick, and the two commands that the node image's units call. */
 function addImageRows(add: Add, flagsOf: FlagsOf, context: CommandContext): void {
-  add('usb [image]', 'Make a USB stick that installs nodes', OPTIONS.usb, async (words, values) =>
-    (await load.usb()).usbCommand(words[0], flagsOf<UsbFlags & Flags>(values), context),
+  add(
+    'usb [image]',
+    'Make a USB stick that installs nodes, or runs them live',
+    OPTIONS.usb,
+    async (words, values) =>
+      (await load.usb()).usbCommand(words[0], flagsOf<UsbFlags & Flags>(values), context),
   )
   add(
     'first-boot',

@@ -23,12 +23,14 @@ import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
 import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
 import { putPrivate, setAside } from '../../../agent/src/cluster/identity/files/operator-store.ts'
 import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
+import { isLive } from '../../../agent/src/cluster/services/released.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileKind, listFolder } from '../../../agent/src/shared/sys/files.ts'
 import { randomToken } from '../../../agent/src/shared/sys/random.ts'
 import { ask } from './client.ts'
+import { carriedOver, liveClusters } from './from-live.ts'
 import { readRecovery, readTarget, recoveryText, type Target, type TargetFlags } from './target.ts'
 
 export interface SetupFlags extends ConfigFlags, TargetFlags {
@@ -181,12 +183,18 @@ export async function recover(
   context: CommandContext,
 ): Promise<number> {
   const folder = operatorFolder(flags, context)
-  const saved = readRecovery(file, nodeIdOf(folder.cluster().clusterId)).target
+  const own = folder.cluster()
+  const known = new Map([...liveClusters(context), own].map((it) => [nodeIdOf(it.clusterId), it]))
+  const { cluster, target: saved } = readRecovery(file, ...known.keys())
+  const origin = known.get(cluster) ?? own
   const target =
     (flags.target ?? flags.sshKey ?? flags.credentials)
       ? await readTarget(flags.target ?? saved.address, saved.secrets['password'] ?? '', flags)
       : saved
-  if ((await activeDocument(flags, context)).users?.length && flags.force !== true) {
+  const active = await activeDocument(flags, context)
+  // A live stick brings its first user.
+  const isFresh = isLive(own.services) && (await activeConfig(flags, context)).version === 1
+  if (active.users?.length && !isFresh && flags.force !== true) {
     throw new ClusterError(
       'BACKUP',
       'this cluster has users, whose work a recovery would replace',
@@ -211,10 +219,12 @@ export async function recover(
     }
   }
   await change((text) => text, flags, context)
-  const request = { ask: 'prepare', target, at: flags.at }
+  const request = { ask: 'prepare', target, at: flags.at, foreign: origin !== own }
   const { id, config } = await ask<{ id: string; config: string }>(request, context)
   context.writeError('applying its configuration\n')
-  await change(() => withSetting(config, TARGET, 'null'), flags, context)
+  const { text, leftOut } = carriedOver(config, active, origin, own)
+  for (const role of leftOut) context.writeError(`the role ${role} is left out: deploy it again\n`)
+  await change(() => withSetting(text, TARGET, 'null'), flags, context)
   const waiting = { ...flags, wait: true, timeout: flags.timeout ?? SERVICES_WITHIN }
   // One by one, as a failure ends a wait. A role that has failed may only lack its data.
   const { services = [] } = await askOnce<Status>({ ask: 'status' }, flags, context)
@@ -222,6 +232,11 @@ export async function recover(
   context.signal.throwIfAborted()
   // Nodes of earlier releases answer null.
   const skipped = await ask<number | null>({ ask: 'load', target, at: id }, context)
+  if (origin !== own) {
+    const recovery = recoveryFile(flags, context)
+    recovery.write(target)
+    context.write(recovery.advice)
+  }
   await useTarget(target, flags, context)
   const code = await awaitConverged(waiting, context)
   context.write('the backup is restored; check the cluster with: cluster-os selftest --wait\n')

@@ -91,7 +91,8 @@ export async function readTarget(
 export const recoveryText = (recovery: Recovery): string =>
   `${JSON.stringify({ format: FORMAT, ...recovery }, null, 2)}\n`
 
-export function readRecovery(file: string, cluster: string): Recovery {
+/** `clusters`: the ids of those whose file is accepted. */
+export function readRecovery(file: string, ...clusters: readonly string[]): Recovery {
   const text = readSmall(file)
   let read: Recovery | undefined
   try {
@@ -105,6 +106,6 @@ export function readRecovery(file: string, cluster: string): Recovery {
   if (read === undefined) {
     throw usage(`${file} is not a recovery file`, 'cluster-os backup setup writes one')
   }
-  if (read.cluster === cluster) return read
+  if (clusters.includes(read.cluster)) return read
   throw usage(`${file} belongs to another cluster`, "use that cluster's folder of ~/.cluster-os")
 }

@@ -55,8 +55,10 @@ def saved_parts(staging: Path) -> list[Path]:
     return sorted(each for each in staging.glob("roles/*") if any(each.iterdir()))
 
 
-def prepare(view: View, repository: Repository, backup: Backup, say: Say) -> Values:
-    """Brings back what the configuration refers to."""
+def prepare(
+    view: View, repository: Repository, backup: Backup, say: Say, is_foreign: bool = False
+) -> Values:
+    """Brings back what the configuration refers to. Another cluster's bundles would be refused."""
     say(f"recovering from the backup {backup}")
     with staged(repository, backup) as staging:
         manifest = read_json(staging / MANIFEST.name)
@@ -72,7 +74,7 @@ def prepare(view: View, repository: Repository, backup: Backup, say: Say) -> Val
             ):
                 shutil.copyfileobj(content, file)
             run("cluster-os", "artifact", "add", staging / "artifact", timeout=None)
-        for bundle in staging.glob("bundles/*"):
+        for bundle in [] if is_foreign else staging.glob("bundles/*"):
             run("cluster-os", "bundle", "push", bundle, timeout=None)
         for part in saved_parts(staging):
             parts.exchange(view, part.name, "prepare", part)

@@ -90,7 +90,8 @@ class Server:
                 if ask == "prepare":
                     if backup != backups[-1]:
                         say(f"there are newer backups, up to {backups[-1]}")
-                    return recover.prepare(self._current(), repository, backup, report)
+                    is_foreign = request.get("foreign") is True
+                    return recover.prepare(self._current(), repository, backup, report, is_foreign)
                 if ask == "load":
                     return recover.load(self._current, repository, backup, report)
         raise Failure("the request is not understood")

@@ -34,6 +34,7 @@ c.JupyterHub.named_server_limit_per_user = 3
 
 c.JupyterHub.template_vars = {
     "cluster_name": lambda _user: SETTINGS.get("name") or "Cluster-OS",
+    "notice": lambda _user: SETTINGS.get("notice"),
     "offers_certificate": is_issued_by_cluster(),
 }
 c.JupyterHub.authenticator_class = ClusterAuthenticator

@@ -1,4 +1,4 @@
-"""When a notebook runs out of memory, only a kernel ends, and its cell says why."""
+"""Messages below a cell: why its kernel was killed, and that a live cluster is about to end."""
 
 import json
 import os
@@ -10,6 +10,8 @@ from jupyter_server.services.kernels.connection.base import deserialize_msg_from
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
 
 BINARY_PROTOCOL = "v1.kernel.websocket.jupyter.org"
+# The role live writes it.
+ALERT = "/etc/cluster-os-alert"
 
 
 def die_first() -> None:
@@ -36,6 +38,7 @@ class KernelConnection(ZMQChannelsWebsocketConnection):
         super().__init__(**kwargs)
         # The headers of the cells that have no reply yet, by id. The first one is running.
         self._cells: dict[str, dict[str, Any]] = {}
+        self._alert = ""
 
     def handle_incoming_message(self, incoming_msg: Any) -> None:
         header = {}
@@ -52,6 +55,15 @@ class KernelConnection(ZMQChannelsWebsocketConnection):
         if b'"execute_reply"' in header:
             self._cells.pop(self.session.unpack(parent).get("msg_id"), None)
         super().handle_outgoing_message(stream, outgoing_msg)
+        if b'"execute_input"' in header:
+            self._show_alert(self.session.unpack(parent))
+
+    def _show_alert(self, cell: dict[str, Any]) -> None:
+        """Each text once."""
+        with suppress(OSError), open(ALERT) as file:
+            if (alert := file.read()) not in ("", self._alert):
+                self._alert = alert
+                self.write_stderr(alert, cell)
 
     def on_kernel_restarted(self) -> None:
         process = getattr(self.kernel_manager.provisioner, "process", None)

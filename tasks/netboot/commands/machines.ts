@@ -2,6 +2,7 @@
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { checkedSerials } from '../../../agent/src/cli/image/sources.ts'
 import { issueSeed, seedTerms } from '../../../agent/src/cli/operator/seed.ts'
+import { isLive } from '../../../agent/src/cluster/services/released.ts'
 import { escapeJson } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fingerprintOf, seal } from './seal.ts'
@@ -113,33 +114,39 @@ export async function accept(words: readonly string[], server: Server): Promise<
   const { node, folder, hand, flags, context } = server
   const serials = checkedSerials([flags.eraseDisk ?? []].flat())
   const all = await machinesOf(server)
+  const isForLive = isLive(folder.cluster().services)
+  // A live machine needs no disk.
+  const machines = chosen(all, words, serials, isForLive || flags.force === true)
   // A machine that boots by cable needs no wifi password.
   const asked = {
     ...flags,
-    mostJoins: '1',
+    // Live PCs are accepted at every boot, and an operator's key can issue only 1,024 seeds.
+    mostJoins: String(isForLive ? machines.length : 1),
     expires: '1d',
     wifi: false,
     hint: hintsFor(all[0]?.server, node.addresses),
   }
   const terms = seedTerms(asked, folder.cluster())
-  const machines = chosen(all, words, serials, flags.force === true)
   for (const each of words.length === 0 ? all : []) {
     if (each.state !== 'waiting' || machines.includes(each)) continue
     context.write(`${each.fingerprint}: not accepted, as it ${question(each, serials)}\n`)
   }
-  if (machines.length === 0) context.write('no machine with a blank disk was accepted\n')
+  if (machines.length === 0) {
+    context.write(isForLive ? 'no machine waits\n' : 'no machine with a blank disk was accepted\n')
+  }
+  let seed: string | undefined
   const taken = new Set(folder.seeds().map(({ body }) => body.name))
   for (const machine of machines) {
     const { fingerprint, key } = machine
     let name = `net-${fingerprint}`
     // After an attempt whose connection was lost.
     for (let count = 2; taken.has(name); count++) name = `net-${fingerprint}-${count}`
-    const sealed = seal(issueSeed(name, terms, folder, hand), serials, key)
-    await call(server, 'accept', fingerprint, sealed)
+    if (seed === undefined || !isForLive) seed = issueSeed(name, terms, folder, hand)
+    await call(server, 'accept', fingerprint, seal(seed, serials, key))
     const next =
       question(machine, serials) === undefined
         ? 'it installs, restarts and joins'
         : 'choose the disk at its console'
-    context.write(`${fingerprint}: accepted; ${next}\n`)
+    context.write(`${fingerprint}: accepted; ${isForLive ? 'it starts from memory' : next}\n`)
   }
 }

@@ -1,9 +1,11 @@
 // cluster-os netboot start: copies the image to the node, and has it served.
 import { basename, resolve } from 'node:path'
+import { liveFilesOf } from '../../../agent/src/cli/image/live.ts'
 import { checkSource, packedFor, verify } from '../../../agent/src/cli/image/sources.ts'
 import { memberName } from '../../../agent/src/cli/node/health.ts'
 import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
 import { parseDuration } from '../../../agent/src/cluster/identity/dates.ts'
+import { isLive } from '../../../agent/src/cluster/services/released.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileBytes, LargeFile } from '../../../agent/src/shared/sys/large-files.ts'
@@ -11,10 +13,45 @@ import { refuseInterrupting } from './machines.ts'
 import { call, type Server } from './server.ts'
 
 const FILES = '/var/lib/cluster-os-netboot'
+const LIVE_ROOT = '/run/cluster-os-image/root.squashfs'
+const HASH_MS = 600_000
 const MAX_SECONDS = 86_400
 
 const refusal = (message: string, hint: string): ClusterError =>
   new ClusterError('USAGE', message, { hint })
+
+/** What the node has to get, by its name there, and which of these files SHA256SUMS lists. */
+interface Served {
+  readonly files: ReadonlyMap<string, string>
+  readonly listed: readonly string[]
+}
+
+async function installerFiles(image: string, { folder, flags, context }: Server): Promise<Served> {
+  const loaders = image.replace(/\.img\.zst$/, '-netboot.tar')
+  for (const file of [image, loaders]) checkSource(file)
+  const { services = [] } = folder.cluster()
+  const { own, packed, notes } = await packedFor(image, services, [flags.env ?? []].flat())
+  for (const note of notes) context.write(`${escapeLine(note)}\n`)
+  const files = new Map([
+    ['netboot.tar', loaders],
+    ['node.img.zst', image],
+    ...[...packed].map(([name, file]) => [`packed/${name}`, file] as const),
+  ])
+  return { files, listed: [loaders, image, ...own] }
+}
+
+/** A live node serves the system that it runs, and the members share their environments. */
+async function liveFiles(image: string, { shell, flags }: Server): Promise<Served> {
+  if (flags.env !== undefined) {
+    throw refusal('--env is not for a live cluster', 'add it with: cluster-os env add')
+  }
+  const { root, netboot } = liveFilesOf(image)
+  for (const file of [root, netboot]) checkSource(file)
+  if (!(await shell.read(`sha256sum ${LIVE_ROOT}`, HASH_MS)).startsWith(verify(root))) {
+    throw refusal('that node runs another image', 'name the image that the stick was made from')
+  }
+  return { files: new Map([['netboot.tar', netboot]]), listed: [netboot] }
+}
 
 export async function start(given: string, server: Server): Promise<void> {
   const { node, shell, folder, flags, context } = server
@@ -30,24 +67,11 @@ export async function start(given: string, server: Server): Promise<void> {
   const image = resolve(given)
   if (!image.endsWith('.img.zst'))
     throw refusal(`${image} is not a node image`, 'its name ends in .img.zst')
-  const loaders = image.replace(/\.img\.zst$/, '-netboot.tar')
-  for (const file of [image, loaders]) checkSource(file)
-  const environments = [flags.env ?? []].flat()
-  const { own, packed, notes } = await packedFor(
-    image,
-    folder.cluster().services ?? [],
-    environments,
-  )
-  notes.forEach(say)
+  const isForLive = isLive(folder.cluster().services)
+  const { files, listed } = await (isForLive ? liveFiles : installerFiles)(image, server)
   await call(server, 'check', address)
   await refuseInterrupting(server)
   say('verifying the image')
-  const files = new Map([
-    ['netboot.tar', loaders],
-    ['node.img.zst', image],
-    ...[...packed].map(([name, file]) => [`packed/${name}`, file] as const),
-  ])
-  const listed = [loaders, image, ...own]
   const wanted = [...files].map(([name, file]) => {
     const sha256 = listed.includes(file) ? verify(file) : new LargeFile(file).digest('sha256')
     return [name, { sha256, bytes: fileBytes(file) }] as const
@@ -69,6 +93,7 @@ export async function start(given: string, server: Server): Promise<void> {
   await refuseInterrupting(server)
   await call(server, 'start', address, String(seconds))
   const there = flags.node === undefined ? '' : ` --node ${memberName(node)}`
-  say(`${memberName(node)} serves the installer at ${address} for ${time}`)
+  const what = isForLive ? 'the live system' : 'the installer'
+  say(`${memberName(node)} serves ${what} at ${address} for ${time}`)
   say(`boot the machines from the network, and then: cluster-os netboot list${there}`)
 }

@@ -4,10 +4,13 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import Failure, run, write_file
+from cluster_os.live import is_live
+from cluster_os.system import Failure, read_text, run, write_file
 
 FILES = Path("/var/lib/cluster-os-netboot")
 SPARE_BYTES = 2**30
+# For an image of 1.0 or earlier, which names none.
+RELEASED_OPTIONS = "boot=cluster-os-install console=ttyS0,115200 console=tty0 quiet"
 
 
 def missing(wanted: dict[str, Any], folder: Path = FILES) -> list[str]:
@@ -22,7 +25,8 @@ def missing(wanted: dict[str, Any], folder: Path = FILES) -> list[str]:
         else:
             path.unlink()
     names = [name for name in wanted if not (folder / name).exists()]
-    needed = sum(wanted[name]["bytes"] for name in names) + SPARE_BYTES
+    # A live PC has less room than that to begin with.
+    needed = sum(wanted[name]["bytes"] for name in names) + SPARE_BYTES // (16 if is_live() else 1)
     if names and shutil.disk_usage(folder).free < needed:
         raise Failure(f"{folder} needs {needed >> 20} MiB of free space")
     return names
@@ -32,20 +36,19 @@ def write_boot_folder(folder: Path, server: str) -> None:
     """The loaders, the installer and their settings, for TFTP."""
     folder.mkdir()
     run("tar", "-xf", FILES / "netboot.tar", "-C", folder)
-    options = (
-        f"boot=cluster-os-install cluster_os_server={server} ip=dhcp"
-        " console=ttyS0,115200 console=tty0 quiet"
-    )
-    grub = f"""echo 'Starting the Cluster-OS installer'
+    archive = "live.cpio" if (folder / "live.cpio").exists() else "installer.cpio"
+    own = read_text(folder / "options").strip() or RELEASED_OPTIONS
+    options = f"{own} cluster_os_server={server} ip=dhcp"
+    grub = f"""echo 'Starting Cluster-OS'
 linux /vmlinuz {options} BOOTIF=01-$net_default_mac
-initrd /initrd.img /installer.cpio
+initrd /initrd.img /{archive}
 boot
 """
     # IPAPPEND 2 adds BOOTIF.
     pxelinux = f"""DEFAULT install
 LABEL install
 KERNEL vmlinuz
-INITRD initrd.img,installer.cpio
+INITRD initrd.img,{archive}
 APPEND {options}
 IPAPPEND 2
 """

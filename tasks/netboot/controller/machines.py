@@ -16,6 +16,8 @@ MAX_DISKS = 32
 # A machine that waits reports every few seconds.
 SILENT_S = 60
 STATES = ("waiting", "asking", "installing", "installed", "skipped", "stopped")
+# In place of the third and the fourth.
+LIVE_STATES = ("copying", "running")
 # An X25519 public key in DER.
 KEY = re.compile("MCowBQYDK2VuAyEA[A-Za-z0-9+/]{43}=")
 MAC = re.compile("([0-9a-f]{2}:){5}[0-9a-f]{2}")
@@ -42,7 +44,7 @@ class Room:
     def report(self, text: str, address: str) -> str:
         """Returns the sealed seed, or nothing while there is none."""
         key, state, mac, model, *disks = [*text.splitlines(), "", "", "", ""]
-        if not (KEY.fullmatch(key) and MAC.fullmatch(mac) and state in STATES):
+        if not (KEY.fullmatch(key) and MAC.fullmatch(mac) and state in STATES + LIVE_STATES):
             raise Failure("the report is not understood")
         fingerprint = fingerprint_of(key)
         machine = {"fingerprint": fingerprint, "key": key, "state": state, "address": address}
@@ -56,7 +58,7 @@ class Room:
                 raise Failure("too many machines")
             write_file(path, json.dumps(machine | about))
             path.touch()
-            if state in ("installed", "skipped"):
+            if state in ("installed", "running", "skipped"):
                 write_file(self.ignored / fingerprint, f"{mac},ignore\n", 0o644)
         return read_text(self.sealed / fingerprint) if state == "waiting" else ""
 
@@ -78,7 +80,7 @@ class Room:
 
     def busy(self) -> list[str]:
         """The fingerprints of the machines that were accepted and still need the server."""
-        states = ("accepted", "asking", "installing")
+        states = ("accepted", "asking", "installing", "copying")
         return [each["fingerprint"] for each in self.listed() if each["state"] in states]
 
     def accept(self, fingerprint: str, sealed: str) -> None:

@@ -7,6 +7,7 @@ from pathlib import Path
 from socketserver import TCPServer
 from typing import Any
 
+from cluster_os import live
 from cluster_os.system import Failure
 from machines import Room
 
@@ -23,6 +24,8 @@ class Web(ThreadingHTTPServer):
         packed = sorted(f"packed/{path.name}" for path in folder.glob("packed/*"))
         self.index = "".join(f"{name}\n" for name in packed)
         self.files = {f"/v1/files/{name}": folder / name for name in ["node.img.zst", *packed]}
+        if live.is_live():
+            self.files = {f"/v1/files/{path.name}": path for path in (live.ROOT, live.TERMS)}
 
     def server_bind(self) -> None:
         """Without HTTPServer's lookup of the host's name."""

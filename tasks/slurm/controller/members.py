@@ -5,8 +5,9 @@ import time
 from pathlib import Path
 
 import slurm
+from cluster_os import live
 from cluster_os.system import invocation, log, run, succeeds, write_file
-from cluster_os.view import View
+from cluster_os.view import Node, View
 
 # Every node has it, as slurmctld's unit reads it when the node becomes the leader.
 ABSENT = Path("/etc/slurm/absent-nodes")
@@ -21,6 +22,13 @@ def run_verb(verb: str) -> None:
         log(changes)
 
 
+def state_of(node: Node) -> str:
+    """A live PC returns under another name, so SLURM deletes it like a revoked node."""
+    if node.state == "left" and live.is_live():
+        return "revoked"
+    return "asleep" if node.asleep else node.state
+
+
 class AbsentNodes:
     """The leader drains the nodes that are absent, and resumes those that have returned."""
 
@@ -29,7 +37,7 @@ class AbsentNodes:
 
     def follow(self, view: View) -> None:
         nodes = [each for each in (*view.nodes.values(), *view.departed) if not each.is_up]
-        text = "".join(f"{n.name} {'asleep' if n.asleep else n.state}\n" for n in nodes)
+        text = "".join(f"{node.name} {state_of(node)}\n" for node in nodes)
         write_file(ABSENT, text, 0o644)
         wanted = text, view.revision, invocation("slurmctld.service"), time.monotonic() // REPEAT_S
         if view.paused or not slurm.is_leader() or wanted == self.synced:

@@ -11,6 +11,7 @@ import lesson_jobs
 import reservations
 import slurm
 import timetable
+from cluster_os import live
 from cluster_os.system import Failure, invocation, read_json, read_text, write_file
 from cluster_os.times import local_zone
 from cluster_os.view import Values, View
@@ -79,16 +80,21 @@ class Rooms:
 
     def lead(self, view: View, nodes: list[NodeState], may_wake: bool) -> None:
         entries, run = read_json(timetable.FILE), invocation("slurmctld.service")
-        if entries is None or (not entries and run == self._clean_run):
+        closes = live.closing_time()
+        if entries is None or (not entries and not closes and run == self._clean_run):
             return
         found, now, zone = reservations.read(), time.time(), local_zone()
-        self._clean_run = None if entries or found else run
+        self._clean_run = None if entries or closes or found else run
         # A node with other hardware than it registered is deleted, which a reservation prevents.
         groups = groups_of(view, {each.name for each in nodes if "INVALID_REG" not in each.flags})
         periods = timetable.periods_of(entries, groups, now, zone)
-        self.booked = {node for each in periods for node in each.nodes}
+        # A live cluster is closed from then on. job_submit.lua explains that itself.
+        closed = (
+            [Period(closes, closes + 86400, "", groups["all"])] if closes and groups["all"] else []
+        )
+        self.booked = {node for each in periods + closed for node in each.nodes}
         self.problems = dict.fromkeys(mistakes_in(entries, groups))
-        self.reserve([each for each in periods if each.start < now + RESERVE_S], found, now)
+        self.reserve([e for e in periods if e.start < now + RESERVE_S] + closed, found, now)
         write_file(GAPS, "".join(gap_lines(periods, groups, now, zone)), 0o644)
         if lessons := [each for each in periods if each.is_lesson_at(now)]:
             lesson_jobs.admit(lessons, periods)

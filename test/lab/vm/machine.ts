@@ -177,12 +177,23 @@ export class Machine {
     this.#child.stdin.write(`${line}\n`)
   }
 
+  /** Gives a command to QEMU's monitor. */
+  async control(command: string): Promise<void> {
+    const monitor = connect(this.#monitor).on('error', () => undefined)
+    let said = ''
+    monitor.on('data', (chunk: Buffer) => {
+      said += chunk.toString('latin1')
+      // The second prompt follows the command.
+      if (said.split('(qemu)').length > 2) monitor.destroy()
+    })
+    monitor.write(`${command}\n`)
+    await new Promise((resolve) => monitor.on('close', resolve))
+  }
+
   /** Returns when the guest has restarted, which ends QEMU. */
   async pullStick(): Promise<void> {
-    const monitor = connect(this.#monitor).on('error', () => undefined)
-    monitor.resume().write('device_del usb-stick\n')
+    await this.control('device_del usb-stick')
     await this.#ended
-    monitor.destroy()
   }
 
   /** As a power cut: what the guest has not written to its disk is lost. */

@@ -69,6 +69,19 @@ export class Solo {
 
   /** Unlike other guests, it comes back when it reboots. */
   async boot(...devices: string[][]): Promise<void> {
+    this.#switchOn(devices)
+    await this.machine.expect(/login:/)
+    await this.until(FIXED_ADDRESSES)
+  }
+
+  /** With the workshop's `disk`. It only switches the machine on, and a restart ends QEMU. */
+  static async live(shop: Workshop, firmware: Firmware, ...devices: string[][]): Promise<Solo> {
+    const solo = new Solo(shop, firmware, await freePort())
+    solo.#switchOn([['-action', 'reboot=shutdown'], ...devices])
+    return solo
+  }
+
+  #switchOn(devices: readonly string[][]): void {
     const forward = `hostfwd=tcp:127.0.0.1:${this.port}-:22`
     const name = `solo-${this.#firmware}-${++this.#boots}`
     this.machine = new Machine(
@@ -84,8 +97,6 @@ export class Solo {
       ],
       'solo',
     )
-    await this.machine.expect(/login:/)
-    await this.until(FIXED_ADDRESSES)
   }
 
   get #ssh(): string[] {

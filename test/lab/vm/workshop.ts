@@ -44,10 +44,25 @@ export class Workshop {
     return $({ env })`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} ${words}`
   }
 
+  /** The flags that send a command through a machine that admits the workshop's `key`. */
+  via(address: string): string[] {
+    const hosts = `-o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=${this.at('known_hosts')}`
+    return ['--via', `root@${address}`, `--via-options=-i ${this.at('key')} ${hosts}`]
+  }
+
   async stick(seed: string, options: readonly string[] = []): Promise<string> {
     const words = [IMAGE.image, '--seed', this.put('seed.yml', seed), '-o', this.at('stick.img')]
     await $`${process.execPath} ${join(ROOT, 'agent/src/bin/cli.ts')} usb ${words} ${options}`
     return this.at('stick.img')
+  }
+
+  /** Of a live cluster: a stick with the user demo. It admits the workshop's `key` as root. */
+  async liveStick(password: string, ...terms: string[]): Promise<string> {
+    await $`ssh-keygen -q -t ed25519 -N ${''} -f ${this.at('key')}`
+    const user = ['--user', 'demo', '--user-password-file', this.put('demo-password', password)]
+    await this.operate(['live', 'prepare', '--out', this.at('cluster.yml'), ...user, ...terms])
+    const seed = this.operator.seed('room', ['--no-wifi', '--ssh-key', this.at('key.pub')])
+    return this.stick(seed, ['--live', '--config', this.at('cluster.yml')])
   }
 
   async blankDisk(name: string): Promise<string> {

@@ -36,6 +36,7 @@ const OPERATING = {
     [`--${RELEASED.distribution.flag} <distribution>`, 'init: k3s (the default) or upstream'],
     ['--services <names>', 'init: the built-in services that are on: all, none or a list (all)'],
     ['--no-science', 'init: sticks and setup leave out the environment science'],
+    ['--live', 'init: its machines run from memory, started by usb --live'],
     ...saying([EXPIRES], { '--expires': 'init: validity of the operator key (365d)' }),
     ...saying(ROOT_KEY, {
       '--root-key': 'init: write the root key there; rotate-root: the current root key',
@@ -69,8 +70,10 @@ const OPERATING = {
     TAKING,
   ],
   usb: [
-    ['--seed <file>', 'the seed that installed machines join with'],
+    ['--seed <file>', 'the seed that machines join with'],
     ['-o, --out <path>', 'write the stick there: a file, or a removable device such as /dev/sdb'],
+    ['--live', 'machines run from memory, and no disk is touched; needs cluster init --live'],
+    ['--config <file>', 'with --live: the first configuration, from live prepare'],
     ['--data <file>', 'a data set from data build, which all nodes get; may be repeated'],
     ['--env <file>', 'an environment from env build, which all nodes offer; may be repeated'],
     ['--artifact <file>', 'a large file that each node adds to its artifacts; may be repeated'],

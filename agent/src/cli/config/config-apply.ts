@@ -154,7 +154,7 @@ function versionAfter({ signed = 0, version = 0 }: ConfigView): number {
   return (highest < VARINT_MAX ? highest : signed) + 1
 }
 
-async function sign(
+export async function sign(
   document: string,
   version: number,
   flags: ConfigFlags,

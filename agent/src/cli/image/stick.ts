@@ -1,5 +1,5 @@
-// Writes an installer stick: the bootable installer, then a FAT partition with the node image, the
-// seed and the site's files. images/installer/install reads that partition.
+// Writes a stick: the bootable installer, then a FAT partition with the node image, the seed and
+// the site's files. images/installer/install reads that partition, or `live` beside it.
 import { basename, join } from 'node:path'
 import { withPrivateFolder, writeAtomic } from '../../shared/sys/files.ts'
 import { fileBytes } from '../../shared/sys/large-files.ts'
@@ -8,6 +8,7 @@ import { runTool } from './tools.ts'
 export interface Stick {
   readonly installer: string
   readonly image: string
+  readonly isLive?: boolean
   readonly artifacts: readonly string[]
   /** The files of the folder `packed`, by their names there. */
   readonly packed: ReadonlyMap<string, string>
@@ -45,7 +46,7 @@ export async function writeStick(
   const startMib = mebibytes(fileBytes(stick.installer))
   const sizeMib = Math.floor(bytes / MIB) - startMib - 1
   const start = String(startMib * 2048)
-  progress('writing the installer')
+  progress(`writing the ${stick.isLive ? 'boot loader' : 'installer'}`)
   await runTool(['dd', `if=${stick.installer}`, `of=${target}`, 'bs=4M', 'conv=notrunc,fsync'])
   const sfdisk = ['sfdisk', '--quiet', '--no-reread', '--no-tell-kernel'] as const
   await runTool([...sfdisk, '--relocate', 'gpt-bak-std', target])
@@ -67,7 +68,7 @@ export async function writeStick(
     await runTool(['mcopy', ...volume, file, `::${to}`])
   }
   await runTool(['mmd', ...volume, '::artifacts', '::packed'])
-  await copy(stick.image, 'node.img.zst')
+  await copy(stick.image, stick.isLive ? 'root.squashfs' : 'node.img.zst')
   for (const file of stick.artifacts) await copy(file, `artifacts/${basename(file)}`)
   for (const [name, file] of stick.packed) await copy(file, `packed/${name}`)
   await withPrivateFolder(async (folder) => {

@@ -1,4 +1,4 @@
-// cluster-os usb: checks a node image, a seed and a target, and makes the installer stick of them.
+// cluster-os usb: checks a node image, a seed and a target, and makes a stick of them.
 import { basename, dirname, resolve } from 'node:path'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
@@ -10,6 +10,7 @@ import { fileKind, readText, removeFile, writeAtomic } from '../../shared/sys/fi
 import { fileBytes, renameFile } from '../../shared/sys/large-files.ts'
 import { nowS, placeOf } from '../common/operator-keys.ts'
 import { checkDevice, confirmErase, readDevice } from './device.ts'
+import { liveStick, refuseLive, refusePermanent } from './live.ts'
 import { checkedSerials, checkSource, packedFor, verify } from './sources.ts'
 import { type Stick, stickBytes, writeStick } from './stick.ts'
 import { checkTools, runTool } from './tools.ts'
@@ -23,6 +24,8 @@ export interface UsbFlags {
   readonly eraseDisk?: readonly string[]
   readonly userData?: string
   readonly force?: boolean
+  readonly live?: boolean
+  readonly config?: string
 }
 
 const USAGE = 'cluster-os usb cluster-os-VERSION-BASE-amd64.img.zst --seed seed.yml -o /dev/sdX'
@@ -45,7 +48,9 @@ export async function usbCommand(
   const { validUntil, services } = checkSeed(seed)
   const site = [...(flags.env ?? []), ...(flags.data ?? [])]
   const { own, packed, notes } = await packedFor(plain.image, services, site)
-  const stick = { ...plain, packed }
+  checkKind(services, flags)
+  const whole = { ...plain, packed }
+  const stick = flags.live === true ? liveStick(whole, readSeed(seed), flags.config) : whole
   for (const file of [stick.image, ...stick.artifacts, ...packed.values()]) checkFitsFat(file)
   notes.forEach(progress)
   checkTools()
@@ -54,7 +59,8 @@ export async function usbCommand(
   if (device === undefined) checkFile(target, flags)
   else checkDevice(device, bytes)
   progress('verifying the image')
-  for (const file of [stick.installer, stick.image, ...own]) verify(file)
+  const carried = own.filter((file) => [...stick.packed.values()].includes(file))
+  for (const file of [stick.installer, stick.image, ...carried]) verify(file)
   if (device === undefined) await writeFile(stick, target, bytes, progress)
   else {
     if (flags.force !== true) await confirmErase(device, context)
@@ -62,6 +68,20 @@ export async function usbCommand(
   }
   progress(`${target} is ready. It admits machines until ${validUntil}: keep it like a password.`)
   return 0
+}
+
+function checkKind(services: readonly string[], flags: UsbFlags): void {
+  if (flags.live === true) refusePermanent(services)
+  else refuseLive(services)
+  const { config, eraseDisk, userData } = flags
+  const [stray] = Object.entries(
+    flags.live === true
+      ? { '--erase-disk': eraseDisk, '--user-data': userData }
+      : { '--config': config },
+  ).filter(([, value]) => value !== undefined && value.length > 0)
+  if (stray === undefined) return
+  const kind = flags.live === true ? 'a live' : "an installer's"
+  throw new ClusterError('USAGE', `${stray[0]} is not for ${kind} stick`, { hint: 'leave it out' })
 }
 
 function checkFitsFat(file: string): void {

@@ -15,6 +15,7 @@ import { withPrivateFolder } from '../../shared/sys/files.ts'
 import type { Plain } from '../../shared/value/plain-json.ts'
 import { nowS, type OperatingFlags, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { withSettings } from '../common/settings.ts'
+import { refuseLive } from '../image/live.ts'
 import { askMembers } from '../node/members.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
 import { seedCommand } from '../operator/seed.ts'
@@ -56,6 +57,7 @@ export async function joinCommand(
   }
   waitLimitMs(flags)
   const keys = operatorFolder(flags, context)
+  refuseLive(keys.cluster().services)
   const packages = new NodePackages(flags.package ?? [], context)
   return withPrivateFolder(async (folder) => {
     const plays = await joinPlays(hosts, withSettings(rest, context), folder, context)

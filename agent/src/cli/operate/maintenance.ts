@@ -6,6 +6,7 @@ import { hasMajority } from '../../cluster/election/quorum.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import type { RolesView } from '../../cluster/node/role-view.ts'
 import { MAINTENANCE_FILE } from '../../cluster/node/settings.ts'
+import { isLive } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -157,7 +158,10 @@ export async function shutdownCommand(
   const powerOff = (): string => `${timer} --on-active=${leftS()} ${off}`
   const hint = 'the other nodes power off; switch these off by hand, which also ends their hold'
   await step('switching off', powerOff, { ...operation, nodes: held }, hint)
-  context.write(`the nodes power off in ${leftS()} s; switch them on again in any order\n`)
+  const next = isLive(operatorFolder(flags, context).cluster().services)
+    ? 'without the stick, each PC then starts its own system'
+    : 'switch them on again in any order'
+  context.write(`the nodes power off in ${leftS()} s; ${next}\n`)
   return 0
 }
 

@@ -26,7 +26,7 @@ import { parsePrefix, prefixOf, prefixText } from '../../cluster/identity/mesh-p
 import { readSettings } from '../../cluster/node/settings.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import { SERVICES } from '../../cluster/services/builtin-roles.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { isLive, RELEASED } from '../../cluster/services/released.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -45,6 +45,7 @@ import {
 import { CLUSTER_ACTIONS } from '../common/options.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
+import { refuseLive } from '../image/live.ts'
 import { networksInUse } from './networks-in-use.ts'
 
 export interface ClusterFlags extends OperatingFlags {
@@ -54,6 +55,7 @@ export interface ClusterFlags extends OperatingFlags {
   readonly services?: string
   /** False with --no-science. */
   readonly science?: boolean
+  readonly live?: boolean
   readonly [RELEASED.distribution.flag]?: string
   readonly identity?: string
   readonly newRootKey?: string
@@ -65,6 +67,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   ipv4: ['init'],
   services: ['init'],
   science: ['init'],
+  live: ['init'],
   [RELEASED.distribution.flag]: ['init'],
   expires: ['init'],
   identity: ['init', 'rotate-root'],
@@ -115,6 +118,7 @@ function requestOf(flags: ClusterFlags, context: CommandContext): ClusterRequest
       hint: 'use a path on a removable drive: the root key must not stay on a member',
     })
   }
+  if (flags.here === true) refuseLive(servicesOf(flags))
   const folder = new OperatorFolder(join(clustersFolder(context), name))
   const rootFile = flags.rootKey === undefined ? folder.rootKeyFile(0) : placeOf(flags.rootKey)
   refuseOverwrite([folder.path, rootFile], flags.force === true)
@@ -135,7 +139,12 @@ export function distributionOf(flags: ClusterFlags): string[] {
 }
 
 /** `all`, `none`, or names with commas. */
-export function servicesOf({ services: text = 'all' }: ClusterFlags): readonly string[] {
+export function servicesOf({ services = 'all', live }: ClusterFlags): readonly string[] {
+  const named = namedServices(services)
+  return live === true && !isLive(named) ? [...named, RELEASED.live.role] : named
+}
+
+function namedServices(text: string): readonly string[] {
   if (text === 'all' || text === 'none') return text === 'all' ? defaultServices() : []
   const names = text.split(',')
   if (new Set(names).size >= OLD_MAX_ROLES) {
@@ -273,7 +282,13 @@ function toldOf(
     lines.push(`this machine is the first member: ${nodeId}`)
     lines.push(`Restart its agent: ${sudo}systemctl restart cluster-os`)
   }
-  lines.push(
+  if (isLive(services)) lines.push('', 'To add nodes:', `  cluster-os help ${RELEASED.live.role}`)
+  else lines.push(...howToAdd(name, nodeId, sudo))
+  return lines.map((line) => `${escapeLine(line)}\n`).join('')
+}
+
+function howToAdd(name: string, nodeId: string | undefined, sudo: string): string[] {
+  return [
     '',
     nodeId === undefined ? 'To add nodes:' : 'To add a second node:',
     ...(nodeId === undefined
@@ -281,8 +296,7 @@ function toldOf(
       : []),
     `  ${sudo}cluster-os seed create --cluster ${name} -o seed.yml`,
     'and copy seed.yml to /etc/cluster-os/seed.yml on the new node.',
-  )
-  return lines.map((line) => `${escapeLine(line)}\n`).join('')
+  ]
 }
 
 async function rotateRoot(flags: ClusterFlags, context: CommandContext): Promise<void> {

@@ -28,7 +28,7 @@ export async function askFirstUse(
       return refuse(`a machine has a local account or group ${name}`, 'choose another name')
     },
   })
-  const isForRoot = dialog.state.answers.method === 'stick'
+  const isForRoot = dialog.state.answers.method !== 'ssh'
   if (isForRoot || user !== 'none') await askSshKey(isForRoot, dialog)
   const { role } = RELEASED.timezone
   if (target.services.includes(role)) await askZone(isNew, dialog)
@@ -99,6 +99,20 @@ export function firstUseSteps(target: Target, host: string, dialog: Dialog): Ste
 }
 
 function userStep(user: string, via: readonly string[], dialog: Dialog): Step {
+  const { logins, prepare } = loginsOf(user, dialog)
+  return {
+    title: `add the user ${user}`,
+    id: `user ${user} ${dialog.state.answers.sshKey ?? 'none'}`,
+    argv: ['cluster-os', 'user', 'add', user, ...logins, '--wait', ...via],
+    prepare,
+  }
+}
+
+/** The flags that let the user log in, and what answers their prompts. */
+export function loginsOf(
+  user: string,
+  dialog: Dialog,
+): { logins: string[]; prepare: NonNullable<Step['prepare']> } {
   const { flags, context, state } = dialog
   const { sshKey = 'none' } = state.answers
   const file = flags.userPasswordFile
@@ -111,9 +125,7 @@ function userStep(user: string, via: readonly string[], dialog: Dialog): Step {
     refuse(`${user} could not log in`, 'give --ssh-key or --user-password-file')
   }
   return {
-    title: `add the user ${user}`,
-    id: `user ${user} ${sshKey}`,
-    argv: ['cluster-os', 'user', 'add', user, ...logins, '--wait', ...via],
+    logins,
     prepare: async () => {
       if (!hasPassword) return undefined
       const ask = (): Promise<string> =>

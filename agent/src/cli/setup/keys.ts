@@ -72,6 +72,7 @@ export async function keySteps(target: Target, dialog: Dialog): Promise<Step[]> 
   const { services = 'all', leftOut } = state.answers
   const choices = [`--${DISTRIBUTION}`, distribution, '--services', services]
   if (leftOut !== undefined) choices.push('--no-science')
+  if (state.answers.method === 'live') choices.push('--live')
   const step: Step = {
     title: "create the cluster's keys",
     argv: ['cluster-os', 'cluster', 'init', '--name', name, ...choices],

@@ -4,7 +4,7 @@ import type { Option } from '../common/option.ts'
 
 export const SETUP_OPTIONS: readonly Option[] = [
   ['--name <name>', 'the name of the cluster; an existing one gets more machines (cluster)'],
-  ['--method <method>', 'ssh for machines that run Debian 13, or stick to install them'],
+  ['--method <method>', 'ssh for machines that run Debian 13, stick to install them, or live'],
   ['--hosts <hosts>', 'ssh: the machines, as USER@HOST,USER@HOST:PORT'],
   ['--accept-host-keys', 'trust SSH host keys that are not known yet, without asking'],
   ['--image <file>', 'stick: the node image, or build to make it in a checkout'],
@@ -14,6 +14,7 @@ export const SETUP_OPTIONS: readonly Option[] = [
   ['--wifi-ssid <name>', 'stick: the wireless network that machines join'],
   ['--wifi-password-file <file>', 'stick: file with the password of that network'],
   ['--node <address>', 'stick: one installed machine, to finish the setup'],
+  ['--until <time>', 'live: when all PCs restart, such as 18:00; or none'],
   ['--user <name>', 'the first user, or none'],
   ['--user-password-file <file>', "file with that user's password"],
   ['--ssh-key <file>', 'public SSH key of that user, and of root after a stick; or none'],
@@ -36,6 +37,7 @@ type Answered =
   | 'network'
   | 'wifiSsid'
   | 'node'
+  | 'until'
   | 'user'
   | 'sshKey'
   | 'timezone'

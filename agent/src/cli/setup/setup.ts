@@ -13,7 +13,9 @@ import { Dialog, flagOf, oneOf, refuse } from './dialog.ts'
 import { askFirstUse, firstUseSteps } from './first-use.ts'
 import { checkHosts, hostsIn } from './hosts.ts'
 import { askTarget, KEYS_CREATED, keySteps, type Target } from './keys.ts'
+import { byLiveStick, checkMethod, finishLive } from './live.ts'
 import type { SetupFlags } from './options.ts'
+import { SetupState } from './state.ts'
 import { type RunCli, runSteps, type Step } from './steps.ts'
 import { askStick, STICK_WRITTEN, stickSteps } from './stick.ts'
 import { checkSpace } from './workstation.ts'
@@ -34,7 +36,8 @@ export async function setupCommand(
   context: CommandContext,
   runCli: RunCli,
 ): Promise<number> {
-  const dialog = new Dialog(withImplied(flags), context)
+  const saved = new SetupState(flags, context).answers.method
+  const dialog = new Dialog(withImplied(flags, saved), context)
   dialog.say(
     dialog.state.answers.name === undefined
       ? 'Enter accepts a [proposal]. Ctrl-C stops, and the next cluster-os setup continues.'
@@ -42,11 +45,12 @@ export async function setupCommand(
   )
   const target = await askTarget(dialog)
   const method = await dialog.answer('method', {
-    text: 'Join running Debian machines by SSH, or install from a USB stick (ssh or stick)',
-    check: oneOf('ssh', 'stick'),
+    text: 'Join Debian machines by SSH, install from a USB stick, or run from it (ssh, stick or live)',
+    check: (answer) => checkMethod(oneOf('ssh', 'stick', 'live')(answer), target),
   })
+  const planOf = { ssh: bySsh, live: byLiveStick }[method] ?? byStick
   return withPrivateFolder(async (folder) => {
-    const plan = await (method === 'ssh' ? bySsh(target, dialog) : byStick(target, folder, dialog))
+    const plan = await planOf(target, folder, dialog)
     const steps = [...(await keySteps(target, dialog)), ...plan.steps]
     const code = await runSteps(steps, dialog, runCli).catch((error: unknown) => {
       if (context.signal.aborted) return 130
@@ -56,6 +60,7 @@ export async function setupCommand(
     })
     if (code !== 0) dialog.say('', 'The setup is not finished. To continue: cluster-os setup')
     else if (flags.check === true) dialog.say('', 'No step was run: this was a check.')
+    else if (method === 'live') finishLive(target, dialog)
     else if (plan.host === undefined) dialog.say(...AFTER_STICK)
     else finish(target, plan.host, dialog)
     return code
@@ -63,10 +68,17 @@ export async function setupCommand(
 }
 
 /** Some flags also answer an earlier question. */
-function withImplied(flags: SetupFlags): SetupFlags {
+function withImplied(flags: SetupFlags, saved: string | undefined): SetupFlags {
   const stickFlag = STICK_FLAGS.find((name) => flags[name] !== undefined)
-  const method = flags.method ?? (flags.hosts === undefined ? stickFlag && 'stick' : 'ssh')
-  const stray = method === 'stick' ? flags.hosts && 'hosts' : method === 'ssh' && stickFlag
+  const ofStick =
+    flags.until === undefined ? stickFlag && (saved === 'live' ? saved : 'stick') : 'live'
+  const method = flags.method ?? (flags.hosts === undefined ? ofStick : 'ssh')
+  const strays: Record<string, readonly (keyof SetupFlags)[]> = {
+    ssh: [...STICK_FLAGS, 'until'],
+    stick: ['hosts', 'until'],
+    live: ['hosts', 'node'],
+  }
+  const stray = strays[method ?? '']?.find((name) => flags[name] !== undefined)
   if (stray)
     refuse(`${flagOf(stray)} is not for the method ${method}`, 'see: cluster-os help setup')
   const isWifi = (flags.wifiSsid ?? flags.wifiPasswordFile) !== undefined
@@ -76,7 +88,7 @@ function withImplied(flags: SetupFlags): SetupFlags {
   return { ...(method && { method }), ...(isWifi && { network: 'wifi' }), ...flags }
 }
 
-async function bySsh(target: Target, dialog: Dialog): Promise<Plan> {
+async function bySsh(target: Target, _folder: string, dialog: Dialog): Promise<Plan> {
   // Throws where this installation cannot build the package.
   void new NodePackages([], dialog.context)
   await withPrivateFolder(

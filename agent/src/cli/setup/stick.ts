@@ -101,8 +101,13 @@ function checkBuild(checkout: string | undefined): void {
   if (fileKind(builtImage(checkout)) === undefined) checkSpace(checkout, BUILD_BYTES, purpose)
 }
 
-/** `folder`: private and temporary, for the seed and the wifi password. */
-export function stickSteps(target: Target, folder: string, dialog: Dialog): Step[] {
+/** `folder`: private and temporary, for the seed and the wifi password. `more`: flags of `usb`. */
+export function stickSteps(
+  target: Target,
+  folder: string,
+  dialog: Dialog,
+  more: readonly string[] = [],
+): Step[] {
   const { image = '', out = '', network, wifiSsid = '', sshKey = '' } = dialog.state.answers
   const [seed, passwordFile] = [join(folder, 'seed.yml'), join(folder, 'wifi')]
   const isWifi = network === 'wifi'
@@ -134,7 +139,7 @@ export function stickSteps(target: Target, folder: string, dialog: Dialog): Step
       title: 'write the stick',
       id: STICK_WRITTEN,
       isAtomic: true,
-      argv: ['cluster-os', 'usb', source, '--seed', seed, '-o', out, ...force],
+      argv: ['cluster-os', 'usb', source, '--seed', seed, '-o', out, ...more, ...force],
       needsRoot: fileKind(out) === 'other',
     },
   ]

@@ -39,7 +39,7 @@ export const desiredOf = (view: ConfigView): Desired => parseDesired(textOf(view
 
 export const usersOf = (view: ConfigView): readonly User[] => desiredOf(view).users ?? []
 
-function lineOf(entry: Entry): string {
+export function lineOf(entry: Entry): string {
   const { name: _, ...fields } = entry
   const set = Object.entries(fields).filter(
     ([key, value]) => String(value ?? '') !== '' && !(key === 'shell' && value === '/bin/bash'),

@@ -188,16 +188,21 @@ async function entryOf(
   // Mistakes are reported before a password is asked for.
   checkEntry(fields)
   if (flags.askUserPassword === true || flags.userPasswordFile !== undefined) {
-    const { discoverySecret } = operatorFolder(flags, context).cluster()
-    const password = await newPasswordOf(
-      `user ${name}`,
-      flags.userPasswordFile,
-      '--user-password-file',
-      context,
-    )
-    const hash = hashPassword(password, 'sha512', { rounds: HASH_ROUNDS }, randomFraction)
-    fields.password = sealValue(hash, discoverySecret)
+    fields.password = await sealedPassword(name, flags, context)
     fields.invitation = undefined
   }
   return fields
+}
+
+/** Asks for the user's password, unless a file has it. */
+export async function sealedPassword(
+  name: string,
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<string> {
+  const { discoverySecret } = operatorFolder(flags, context).cluster()
+  const file = flags.userPasswordFile
+  const password = await newPasswordOf(`user ${name}`, file, '--user-password-file', context)
+  const hash = hashPassword(password, 'sha512', { rounds: HASH_ROUNDS }, randomFraction)
+  return sealValue(hash, discoverySecret)
 }

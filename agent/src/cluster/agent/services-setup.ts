@@ -39,6 +39,7 @@ import { roundInputs } from '../rollout/round-inputs.ts'
 import * as summary from '../rollout/summary.ts'
 import { SHARED_FOLDER } from '../services/builtin-roles.ts'
 import type { MeshInputs } from '../services/mesh/mesh.ts'
+import { isLive } from '../services/released.ts'
 import { Sleep } from '../sleep/sleep.ts'
 import { LocalWork } from './local-work.ts'
 import { meshInputs, withList } from './mesh-inputs.ts'
@@ -84,7 +85,8 @@ export class Services {
     this.overload = new Overload(clock, () => network.gossip.slowness)
     this.sleep = this.#makeSleep(isRevoked)
     const isAsleep = (id: NodeId): boolean => this.sleep.sleepers.isAsleep(id)
-    this.#directory = new Directory({ clock, folder: settings.state, sinceS, isRevoked, isAsleep })
+    const known = { sinceS, isRevoked, isAsleep, isLive: isLive(network.network.services) }
+    this.#directory = new Directory({ clock, folder: settings.state, ...known })
     this.#older = new OlderNodes(join(settings.state, 'newer-nodes.json'))
     const file = join(settings.state, 'progress.json')
     const onRun = (role: string): void => {

@@ -95,7 +95,8 @@ export function parseDesired(text: string, file: string): Desired {
  */
 export function withServices(written: Desired, services: readonly string[]): Desired {
   let desired = written
-  for (const { marker, vars } of [RELEASED.distribution, ...RELEASED.newDefaults]) {
+  const live = { marker: RELEASED.live.role, vars: RELEASED.live.vars }
+  for (const { marker, vars } of [RELEASED.distribution, ...RELEASED.newDefaults, live]) {
     if (services.includes(marker)) desired = { ...desired, vars: { ...vars, ...desired.vars } }
   }
   const room = Math.max(OLD_MAX_ROLES - countRolesOn(desired), 0)

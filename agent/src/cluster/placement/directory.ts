@@ -28,6 +28,8 @@ export interface DirectoryPort {
   readonly sinceS: number
   readonly isRevoked: (id: NodeId) => boolean
   readonly isAsleep?: (id: NodeId) => boolean
+  /** In a live cluster, a node that gossip has forgotten counts as having left. */
+  readonly isLive?: boolean
 }
 
 /** The coordinator of the voters makes the choices. */
@@ -82,9 +84,13 @@ export class Directory {
       return { ...own, id: member.id, ipv4: member.overlayIpv4 ?? last?.ipv4, state }
     })
     const names = new Set(current.map(({ name }) => name))
+    const forgotten = this.#port.isLive === true ? 'left' : 'down'
     const gone = [...before.values()]
       .filter(({ name }) => !names.has(name))
-      .map((node): KnownNode => ({ ...node, state: node.state === 'up' ? 'down' : node.state }))
+      .map((node): KnownNode => {
+        const wasMember = node.state === 'up' || node.state === 'down'
+        return { ...node, state: wasMember ? forgotten : node.state }
+      })
     return [...current, ...gone.slice(0, MAX_GONE)].map((each) => {
       const { asleep: _, ...node } = each
       if (this.#port.isRevoked(node.id)) return { ...node, state: 'revoked' }

@@ -38,6 +38,19 @@ export const RELEASED = {
     name: 'science',
     marker: 'environment-science',
   },
+  /** A cluster that was created with this role consists of PCs that run from memory: decision 0042. */
+  live: {
+    role: 'live',
+    until: 'live_until',
+    /** A PC that restarts has lost its key, so a node that stays down is replaced and forgotten. */
+    forgetAfterMs: 180_000,
+    vars: {
+      shared_replace_after: '1m',
+      kubernetes_replace_after: '1m',
+      monitoring_replace_after: '1m',
+      slurm_tmp_disk: '/srv/scratch',
+    },
+  },
   /** `cluster init` stores these markers too. `status` offers the values to clusters without one. */
   newDefaults: [
     { marker: 'defaults-2', vars: { user_ports: 'members', user_limits: true } },
@@ -57,11 +70,16 @@ export const RELEASED = {
   helpGroups: {
     'Job history': ['accounting'],
     'Network boot': ['netboot'],
+    'Live clusters': ['live'],
     'Backups and alerts': ['backup', 'monitoring'],
     Kubernetes: ['kubeconfig', 'kubernetes', 'image'],
   },
   exampleRole: 'slurm',
 } as const
+
+/** `services`: those that the cluster was created with. */
+export const isLive = (services: readonly string[] = []): boolean =>
+  services.includes(RELEASED.live.role)
 
 /** The names that `order` has, in its order, and then the others alphabetically. */
 export const inOrder = (names: readonly string[], order: readonly string[]): string[] => [

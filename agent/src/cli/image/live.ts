@@ -1,0 +1,102 @@
+// A live stick, whose PCs run from memory as a cluster of their own: images/installer/live.
+import { basename } from 'node:path'
+import { parseDesired } from '../../cluster/config/document.ts'
+import { readSigned } from '../../cluster/config/signed-file.ts'
+import type { Seed } from '../../cluster/identity/files/seed-file.ts'
+import { isLive, RELEASED } from '../../cluster/services/released.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { systemClock } from '../../shared/sys/clock.ts'
+import { readText } from '../../shared/sys/files.ts'
+import { fileBytes } from '../../shared/sys/large-files.ts'
+import { readIndex } from './packed.ts'
+import { checkSource } from './sources.ts'
+import type { Stick } from './stick.ts'
+
+const { live: LIVE, timezone: TIMEZONE } = RELEASED
+const UNTIL = /^(?:none|(2\d{3}-\d\d-\d\d )?(?:[01]?\d|2[0-3]):[0-5]\d)$/
+
+/** The files that lie beside the image. */
+export function liveFilesOf(image: string): { root: string; starter: string; netboot: string } {
+  const name = image.replace(/\.img\.zst$/, '-live')
+  return { root: `${name}.squashfs`, starter: `${name}.img`, netboot: `${name}-netboot.tar` }
+}
+
+export function refusePermanent(services: readonly string[] | undefined): void {
+  if (isLive(services)) return
+  const why = 'each of its members gets all homes and secrets, and a borrowed PC must not'
+  throw new ClusterError('USAGE', `a permanent cluster can have no live stick: ${why}`, {
+    hint: 'give the live PCs a cluster of their own: cluster-os cluster init --live --name NAME',
+  })
+}
+
+export function refuseLive(services: readonly string[] | undefined): void {
+  if (!isLive(services)) return
+  throw new ClusterError('USAGE', 'this is a live cluster, which has no installed machines', {
+    hint: 'start its PCs from a stick of usb --live, or create another cluster',
+  })
+}
+
+/** A time of day, with or without its date, or `none`. */
+export function checkedUntil(text: string): string {
+  const until = text.trim().replace(/(?<=\d)T(?=\d)/, ' ')
+  const found = UNTIL.exec(until)
+  const day = found?.[1]?.trim()
+  const dayMs = Date.parse(day ?? '')
+  const isDay = day === undefined || new Date(dayMs || 0).toISOString().startsWith(day)
+  if (found === null || !isDay) {
+    throw new ClusterError('USAGE', `${JSON.stringify(text)} is not an end time`, {
+      hint: "write 18:00, '2027-01-31 18:00', or none",
+    })
+  }
+  // That day is then over in every time zone.
+  if (!(dayMs + 36 * 3_600_000 < systemClock.wall())) return until
+  throw new ClusterError('USAGE', `the end time ${until} has passed`, { hint: 'name a later one' })
+}
+
+/** The lines of live.txt that a PC needs before its agent runs. */
+function termsOf(file: string, { operator }: Seed): string[] {
+  const { signed, document } = readSigned(readText(file), file)
+  if (signed === undefined || Buffer.compare(signed.body.signer, operator.body.operatorKey) !== 0) {
+    throw new ClusterError('USAGE', `${file} is not signed by the operator who made the seed`, {
+      hint: `make it with: cluster-os ${LIVE.role} prepare --out FILE`,
+    })
+  }
+  const { roles, vars } = parseDesired(document, file)
+  const read = (role: string, name: string): unknown => roles.get(role)?.vars[name] ?? vars[name]
+  const [zone, until] = [read(TIMEZONE.role, TIMEZONE.setting), read(LIVE.role, LIVE.until)]
+  return [
+    ...(typeof zone === 'string' && /^[\w/+-]+$/.test(zone) ? [`zone ${zone}`] : []),
+    ...(typeof until === 'string' ? [`until ${checkedUntil(until)}`] : []),
+  ]
+}
+
+const line = (name: string, file: string): string =>
+  `file ${name} ${Math.floor(fileBytes(file) / 2 ** 20) + 1}`
+
+/** It carries no files of services that are off, as all of them stay in memory. */
+export function liveStick(stick: Stick, seed: Seed, config: string | undefined): Stick {
+  const { root, starter } = liveFilesOf(stick.image)
+  for (const file of [root, starter]) checkSource(file)
+  const parts = readIndex(stick.image)?.parts ?? []
+  const serviceOf = (name: string): string | undefined =>
+    parts.find(({ files }) => files.includes(name))?.service
+  const isOn = (service: string | undefined): boolean =>
+    service === undefined || seed.services?.includes(service) === true
+  const packed = new Map([...stick.packed].filter(([name]) => isOn(serviceOf(name))))
+  const lines = [
+    'format 1',
+    `made ${Math.floor(systemClock.wall() / 1000)}`,
+    ...(config === undefined ? [] : termsOf(config, seed)),
+    ...stick.artifacts.map((file) => line(`artifacts/${basename(file)}`, file)),
+    ...[...packed].map(
+      ([name, file]) =>
+        line(`packed/${name}`, file) + (serviceOf(name) === RELEASED.pods.role ? ' pods' : ''),
+    ),
+  ]
+  const texts = {
+    'seed.yml': stick.texts['seed.yml'] ?? '',
+    'live.txt': lines.map((each) => `${each}\r\n`).join(''),
+    ...(config !== undefined && { 'cluster.yml': readText(config) }),
+  }
+  return { ...stick, isLive: true, installer: starter, image: root, packed, texts }
+}

@@ -1,0 +1,72 @@
+// cluster-os live prepare: signs the configuration that a live stick brings, as no operator is
+// there when its first PC starts.
+import { operatorFolder, placeOf } from '../../../agent/src/cli/common/operator-keys.ts'
+import { sign } from '../../../agent/src/cli/config/config-apply.ts'
+import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
+import { checkedUntil, refusePermanent } from '../../../agent/src/cli/image/live.ts'
+import { checkEntry, lineOf, type UserFlags } from '../../../agent/src/cli/users/entries.ts'
+import { keysIn } from '../../../agent/src/cli/users/key-file.ts'
+import { sealedPassword } from '../../../agent/src/cli/users/user.ts'
+import { withEntries } from '../../../agent/src/cluster/config/edit.ts'
+import { signedText } from '../../../agent/src/cluster/config/signed-file.ts'
+import { uidFor } from '../../../agent/src/cluster/config/users.ts'
+import {
+  putPrivate,
+  refuseOverwrite,
+} from '../../../agent/src/cluster/identity/files/operator-store.ts'
+import { RELEASED } from '../../../agent/src/cluster/services/released.ts'
+import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import { isTimeZone } from '../../../agent/src/shared/sys/time-zones.ts'
+
+interface Flags extends UserFlags {
+  readonly until?: string
+  readonly timezone?: string
+}
+
+const usage = (message: string, hint: string): ClusterError =>
+  new ClusterError('USAGE', message, { hint })
+
+async function withUser(text: string, flags: Flags, context: CommandContext): Promise<string> {
+  const name = flags.user
+  const hasPassword = flags.askUserPassword === true || flags.userPasswordFile !== undefined
+  const canLogIn = hasPassword || flags.sshKey !== undefined
+  if (name === undefined && !canLogIn) return text
+  if (name === undefined) throw usage('a password or a key needs a user', 'add --user NAME')
+  if (!canLogIn) throw usage(`${name} could not log in`, 'add --ask-user-password or --ssh-key')
+  const keys = flags.sshKey === undefined ? [] : keysIn(flags.sshKey)
+  const entry = { name, uid: uidFor(name), keys }
+  checkEntry(entry)
+  const password = hasPassword ? await sealedPassword(name, flags, context) : undefined
+  return withEntries(text, 'users', new Map([[name, lineOf({ ...entry, password })]]))
+}
+
+export async function command(
+  _words: readonly string[],
+  flags: Flags,
+  context: CommandContext,
+): Promise<number> {
+  const { name, services = [] } = operatorFolder(flags, context).cluster()
+  refusePermanent(services)
+  if (flags.out === undefined) throw usage('live prepare needs --out FILE', 'name a new file')
+  const [file, zone] = [placeOf(flags.out), flags.timezone]
+  refuseOverwrite([file], flags.force === true)
+  const { live, timezone, title } = RELEASED
+  const until = checkedUntil(flags.until ?? 'none')
+  if (zone !== undefined && !isTimeZone(zone)) {
+    throw usage(`there is no time zone ${zone}`, 'see: timedatectl list-timezones')
+  }
+  let text = withSetting('', ['roles', live.role, 'vars', live.until], until)
+  // The boot sets the zone, so it needs no role.
+  if (zone !== undefined) text = withSetting(text, ['vars', timezone.setting], zone)
+  if (services.includes(title.role)) {
+    text = withSetting(text, ['roles', title.role, 'vars', title.setting], JSON.stringify(name))
+  }
+  text = await withUser(text, flags, context)
+  putPrivate(file, Buffer.from(signedText(await sign(text, 1, flags, context), text)))
+  const ends = until === 'none' ? 'no end time' : `all PCs restart at ${until}, ${zone ?? 'UTC'}`
+  context.write(`written: ${escapeLine(file)}; ${ends}\n`)
+  context.write('Next: cluster-os usb IMAGE --live --seed SEED --config FILE -o DEVICE\n')
+  return 0
+}
