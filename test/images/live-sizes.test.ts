@@ -35,7 +35,9 @@ test('a PC of 4 GB has room for jobs, and one of 8 GB also for pods', () => {
 test("programs are never promised the memory of the system or of users' files", () => {
   for (const total of [3900, 5800, 7800, 15_800, 64_000]) {
     const { system, users, reserved } = sizesOf(total)
-    assert.ok(reserved > IMAGE_MIB + 850 + users && system > 850 && users >= 256, `${total}`)
+    assert.ok(reserved > IMAGE_MIB + 850 + users && users >= 256, `${total}`)
+    // The agent's store needs a second copy of the largest file, and 256 MiB more.
+    assert.ok(system > 850 + 600 + 256, `${total}`)
   }
 })
 
