@@ -43,7 +43,7 @@ export interface ImageFiles {
   /** The installer's files for a boot from the network. */
   readonly netboot: string
   /** For `usb --live`: the root file system, and its counterparts of the last two. */
-  readonly live: { readonly root: string; readonly starter: string; readonly netboot: string }
+  readonly live: { readonly root: string; readonly starter: string; readonly loaders: string }
   readonly manifest: string
   /** The package that is installed in the image. */
   readonly deb: string
@@ -198,7 +198,7 @@ async function pack(disk: string, root: string, files: ImageFiles): Promise<void
   say('packing the root for live sticks')
   const { live } = files
   await squashRoot(disk, live.root)
-  await assemble('live', live.root, live.root, [live.starter, live.netboot])
+  await assemble('live', live.root, live.root, [live.starter, live.loaders])
   const texts = filesIn(join(root, 'usr/share'), ['doc/*/copyright', 'common-licenses/*'])
   await run(['tar', '-czf', files.licences, '-C', join(root, 'usr/share'), ...texts])
   await writeSums(files.folder)

@@ -45,12 +45,12 @@ async function liveFiles(image: string, { shell, flags }: Server): Promise<Serve
   if (flags.env !== undefined) {
     throw refusal('--env is not for a live cluster', 'add it with: cluster-os env add')
   }
-  const { root, netboot } = liveFilesOf(image)
-  for (const file of [root, netboot]) checkSource(file)
+  const { root, loaders } = liveFilesOf(image)
+  for (const file of [root, loaders]) checkSource(file)
   if (!(await shell.read(`sha256sum ${LIVE_ROOT}`, HASH_MS)).startsWith(verify(root))) {
     throw refusal('that node runs another image', 'name the image that the stick was made from')
   }
-  return { files: new Map([['netboot.tar', netboot]]), listed: [netboot] }
+  return { files: new Map([['netboot.tar', loaders]]), listed: [loaders] }
 }
 
 export async function start(given: string, server: Server): Promise<void> {

@@ -55,6 +55,7 @@ const WRONG: Record<string, Record<string, string>> = {
   apps: { 'apps_quota: 50': 'a mapping', 'lan_address: 10.0.0.9/24': 'an IPv4 address' },
   backup: { 'backup_keep: 7': 'daily, weekly', 'backup_hours: [2am]': 'from 0 to 23' },
   monitoring: { 'monitoring_mail_to: 5': 'addresses', 'monitoring_alert_after: 1G': 'a time' },
+  live: { 'live_until: 6pm': "such as '18:00'", 'live_closing_minutes: 1G': 'in minutes' },
   nbgrader: {},
   netboot: {},
   nvidia: { 'nvidia_packages: true': 'a list', 'nvidia_mirror: example.org': 'a URL' },

@@ -16,9 +16,9 @@ const { live: LIVE, timezone: TIMEZONE } = RELEASED
 const UNTIL = /^(?:none|(2\d{3}-\d\d-\d\d )?(?:[01]?\d|2[0-3]):[0-5]\d)$/
 
 /** The files that lie beside the image. */
-export function liveFilesOf(image: string): { root: string; starter: string; netboot: string } {
+export function liveFilesOf(image: string): { root: string; starter: string; loaders: string } {
   const name = image.replace(/\.img\.zst$/, '-live')
-  return { root: `${name}.squashfs`, starter: `${name}.img`, netboot: `${name}-netboot.tar` }
+  return { root: `${name}.squashfs`, starter: `${name}.img`, loaders: name + LIVE.loaders }
 }
 
 export function refusePermanent(services: readonly string[] | undefined): void {

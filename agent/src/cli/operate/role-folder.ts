@@ -134,7 +134,9 @@ function withDependencies(folder: string, found: Set<string>): Set<string> {
 /** `below`: where a plain role goes in the bundle; empty for a folder that is taken whole. */
 function filesOf(folder: string, below: string): TreeFile[] {
   const isMeant = (path: string): boolean =>
-    below === '' ? path !== '.git' && !/^[^/]*\.bundle$/.test(path) : ROLE_PARTS.test(path) && !OF_OTHER_SYSTEM.test(path)
+    below === ''
+      ? path !== '.git' && !/^[^/]*\.bundle$/.test(path)
+      : ROLE_PARTS.test(path) && !OF_OTHER_SYSTEM.test(path)
   const files: TreeFile[] = []
   let all = 0
   for (const { path, kind, isExecutable, bytes } of entriesBelow(folder, isMeant)) {

@@ -42,6 +42,8 @@ export const RELEASED = {
   live: {
     role: 'live',
     until: 'live_until',
+    /** Ends the name of the release's file for a boot from the network. */
+    loaders: '-netboot.tar',
     /** A PC that restarts has lost its key, so a node that stays down is replaced and forgotten. */
     forgetAfterMs: 180_000,
     vars: {
