@@ -378,7 +378,12 @@ export class Services {
     const mandate = elections()?.core.mandates.of(VOTERS)?.body
     const chooser = mandate && { ...mandate, hasLease: token(VOTERS) !== undefined }
     this.#cancelChoices()
-    if (groups && this.#directory.updateChoices(this.placement.members, groups, chooser)) {
+    const { members } = this.placement
+    const isChoosing = groups && this.#directory.updateChoices(members, groups, chooser)
+    // Gossip raises no event when it forgets a node, which then counts as having left.
+    const isForgetting =
+      isLive(this.#port.network.network.services) && members.some(({ state }) => state === 'dead')
+    if (isChoosing || isForgetting) {
       this.#cancelChoices = clock.after(CHOICES_AGAIN_MS, () => this.changed())
     }
     this.#placement = undefined
