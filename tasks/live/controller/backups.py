@@ -37,7 +37,7 @@ def is_asker(view: View) -> bool:
 
 def saved_of(view: View) -> Saved | None:
     """None without a target."""
-    reports = [each for each in view.published.get("backup", {}).values() if each.get("status")]
+    reports = [each for each in view.published.get("backup", {}).values() if each.get("target")]
     if not reports:
         return None
     at = max((each["backup"] for each in reports if type(each.get("backup")) is int), default=0)

@@ -15,8 +15,8 @@ def view_of(reports, values=None, me="a"):
 
 def test_a_failure_counts_until_a_later_backup_succeeds():
     failed = {"failure": "the target is full", "failed_at": 50}
-    assert backups.saved_of(view_of({"a": {"status": None}}, failed)) is None
-    reports = {"a": {"status": "to x", "backup": 40}, "b": {"status": "to x", "backup": "90"}}
+    assert backups.saved_of(view_of({"a": {"format": 1}}, failed)) is None
+    reports = {"a": {"target": "x", "backup": 40}, "b": {"target": "x", "backup": "90"}}
     assert backups.saved_of(view_of(reports, failed)) == Saved(40, "the target is full")
     reports["b"]["backup"] = 60
     assert backups.saved_of(view_of(reports, failed)) == Saved(60)
@@ -42,7 +42,7 @@ def test_one_node_refuses_a_shutdown_without_a_target():
     with pytest.raises(Failure, match="loses all users and files"):
         backups.refuse_loss(view_of({}))
     backups.refuse_loss(view_of({}, me="b"))
-    backups.refuse_loss(view_of({"b": {"status": "to x"}}))
+    backups.refuse_loss(view_of({"b": {"target": "x"}}))
 
 
 def test_users_are_interrupted_three_times_and_by_a_failure():
