@@ -2,12 +2,13 @@
 import { basename } from 'node:path'
 import { parseDesired } from '../../cluster/config/document.ts'
 import { readSigned } from '../../cluster/config/signed-file.ts'
+import { isDay } from '../../cluster/config/users.ts'
 import type { Seed } from '../../cluster/identity/files/seed-file.ts'
 import { isLive, RELEASED } from '../../cluster/services/released.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { systemClock } from '../../shared/sys/clock.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { fileBytes } from '../../shared/sys/large-files.ts'
+import { nowS } from '../common/operator-keys.ts'
 import { readIndex } from './packed.ts'
 import { checkSource } from './sources.ts'
 import type { Stick } from './stick.ts'
@@ -41,15 +42,13 @@ export function checkedUntil(text: string): string {
   const until = text.trim().replace(/(?<=\d)T(?=\d)/, ' ')
   const found = UNTIL.exec(until)
   const day = found?.[1]?.trim()
-  const dayMs = Date.parse(day ?? '')
-  const isDay = day === undefined || new Date(dayMs || 0).toISOString().startsWith(day)
-  if (found === null || !isDay) {
+  if (found === null || (day !== undefined && !isDay(day))) {
     throw new ClusterError('USAGE', `${JSON.stringify(text)} is not an end time`, {
       hint: "write 18:00, '2027-01-31 18:00', or none",
     })
   }
   // That day is then over in every time zone.
-  if (!(dayMs + 36 * 3_600_000 < systemClock.wall())) return until
+  if (day === undefined || Date.parse(day) / 1000 + 36 * 3600 >= nowS()) return until
   throw new ClusterError('USAGE', `the end time ${until} has passed`, { hint: 'name a later one' })
 }
 
@@ -85,7 +84,7 @@ export function liveStick(stick: Stick, seed: Seed, config: string | undefined):
   const packed = new Map([...stick.packed].filter(([name]) => isOn(serviceOf(name))))
   const lines = [
     'format 1',
-    `made ${Math.floor(systemClock.wall() / 1000)}`,
+    `made ${nowS()}`,
     ...(config === undefined ? [] : termsOf(config, seed)),
     ...stick.artifacts.map((file) => line(`artifacts/${basename(file)}`, file)),
     ...[...packed].map(

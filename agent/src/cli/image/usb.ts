@@ -2,7 +2,7 @@
 import { basename, dirname, resolve } from 'node:path'
 import { utcText } from '../../cluster/identity/dates.ts'
 import { refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
-import { readSeed } from '../../cluster/identity/files/seed-file.ts'
+import { readSeed, type Seed } from '../../cluster/identity/files/seed-file.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -45,12 +45,13 @@ export async function usbCommand(
   const progress = (line: string): void => context.write(`${escapeLine(line)}\n`)
   const target = placeOf(out)
   const plain = stickOf(resolve(image), seed, flags)
-  const { validUntil, services } = checkSeed(seed)
+  const parsed = readSeed(seed)
+  const [validUntil, services] = [checkExpiry(parsed, seed), parsed.services ?? []]
   const site = [...(flags.env ?? []), ...(flags.data ?? [])]
   const { own, packed, notes } = await packedFor(plain.image, services, site)
   checkKind(services, flags)
   const whole = { ...plain, packed }
-  const stick = flags.live === true ? liveStick(whole, readSeed(seed), flags.config) : whole
+  const stick = flags.live === true ? liveStick(whole, parsed, flags.config) : whole
   for (const file of [stick.image, ...stick.artifacts, ...packed.values()]) checkFitsFat(file)
   notes.forEach(progress)
   checkTools()
@@ -127,10 +128,10 @@ function checkNames(names: readonly string[]): void {
   })
 }
 
-function checkSeed(file: string): { validUntil: string; services: readonly string[] } {
-  const { delegation, services = [] } = readSeed(file)
+/** Returns the time until which it is valid. */
+function checkExpiry({ delegation }: Seed, file: string): string {
   const { notAfter } = delegation.body
-  if (notAfter > nowS()) return { validUntil: utcText(notAfter), services }
+  if (notAfter > nowS()) return utcText(notAfter)
   throw new ClusterError('SEED', `the seed ${file} expired on ${utcText(notAfter)}`, {
     hint: 'make a new one with: cluster-os seed create -o FILE',
   })
