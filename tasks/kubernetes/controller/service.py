@@ -284,7 +284,9 @@ class Service(Controller):
             raise Waiting("leaving etcd")
         joining = [n for n in plan.nodes(view) if n.is_up and n not in plan.serving(view)]
         change = view.servers and view.servers.change
-        if is_busy or joining or not plan.founded or (change and change.kind == "join"):
+        if joining and plan.founded:
+            raise Waiting(f"waiting for the API server of {', '.join(n.name for n in joining)}")
+        if is_busy or not plan.founded or (change and change.kind == "join"):
             raise Waiting("setting up the control plane")
         if self.member.stamp.split()[:1] != self.stamp.split()[:1]:
             raise Waiting("waiting for its turn to restart")

@@ -1,8 +1,11 @@
 from dataclasses import asdict, replace
+from types import SimpleNamespace
 
 import pytest
+from cluster_os.system import Waiting
 from cluster_os.view import Change, Node, Servers, View
 from controller.plan import Plan, current_plan, is_safe, parse_plan
+from controller.service import Service
 
 ID = "0" * 16
 PLAN = Plan(ID, "upstream", 3, 0, ("c", "a", "b"), True)
@@ -53,3 +56,11 @@ def test_a_plan_of_the_wrong_shape_is_ignored(wrong):
 def test_no_change_of_node_a_costs_the_quorum(members, serving, kind, expected):
     servers = Servers(ID, 0, 1, True, list(members), list(serving), change=Change("", kind, "a"))
     assert is_safe(servers) == expected
+
+
+def test_the_other_servers_name_one_that_has_returned_and_is_starting():
+    nodes = {name: Node(name, name, "", values={"serving": f"{ID}/0"}) for name in "ab"}
+    view = View(nodes["a"], nodes | {"c": Node("c", "c", "")})
+    service = SimpleNamespace(name="upstream", member=SimpleNamespace(is_server=True))
+    with pytest.raises(Waiting, match="waiting for the API server of c$"):
+        Service.check_converged(service, view, PLAN, {"distribution": "upstream"}, False)
