@@ -262,6 +262,7 @@ def url_of(settings: dict[str, Any], view: View) -> str | None:
 
 
 class Hub(Controller):
+    environment = "jupyter"
     interval_s = 30
     max_retry_s = 5
     inputs: object = None
@@ -283,7 +284,7 @@ class Hub(Controller):
         if notice := read_text(NOTICE):
             live["notice"] = notice
         write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
-        settings, prefix = read_settings(), view.environment("jupyter")
+        settings, prefix = read_settings(), view.environment(self.environment)
         add_cluster(settings, view)
         if oidc := settings["hub"].get("oidc"):
             oidc.update(site_network())

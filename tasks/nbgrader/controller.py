@@ -10,8 +10,10 @@ LINK = Path("/opt/cluster-os/nbgrader")
 
 
 class Nbgrader(Controller):
+    environment = "nbgrader"
+
     def reconcile(self, view: View) -> None:
-        prefix = Path(view.environment("nbgrader"))
+        prefix = Path(view.environment(self.environment))
         if LINK.resolve() != prefix.resolve():
             new = LINK.with_suffix(".new")
             new.unlink(missing_ok=True)

@@ -114,9 +114,8 @@ test('status names the old JupyterHub, and the new one takes over its database',
   const lock = readFileSync(join(ROOT, ENVIRONMENTS['role.jupyter']), 'utf8')
   const version = /jupyterhub==(\S+)/.exec(lock)?.[1]
   const asked = `import urllib.request as web; print(web.urlopen("http://10.43.0.80:8081/hub/api", timeout=9).read())`
-  const isNew = `python3 -c '${asked}' 2>/dev/null | grep -qF ${version} || ! sleep 2`
-  await untilThere(node, isNew)
-  await kubernetes.converge(node)
+  // The command has waited for the restart too.
+  assert.ok((await node.read(`python3 -c '${asked}'`)).includes(`"${version}"`))
   assert.equal(await askHub(node, token), 'demo')
   assert.equal(await askHub(node, await askHub(node)), 'demo')
 })

@@ -26,6 +26,7 @@ APPLY_S = 3600
 
 
 class Apps(Controller):
+    environment = "apps"
     # Kubernetes may still be restarting its API servers, or starting the ingress.
     grace_s = 600
     max_retry_s = 5
@@ -48,7 +49,7 @@ class Apps(Controller):
         if not settings:
             raise Waiting("waiting for the users")
         configuration.store(settings)
-        prefix = view.environment("apps")
+        prefix = view.environment(self.environment)
         link(PROGRAMS, Path(prefix))
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
             return LEFT_OUT.touch()

@@ -43,6 +43,7 @@ SLOW_START_S = 900
 
 
 class Service(Controller):
+    environment = "kubernetes"
     interval_s = 30
     max_retry_s = 2
 

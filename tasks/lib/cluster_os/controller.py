@@ -30,6 +30,8 @@ class Controller(ABC):
     max_retry_s: float = 10
     # A failure counts as starting up until it has lasted this long.
     grace_s: float = 90
+    # NAME of the environment role.NAME that the service runs from.
+    environment = ""
 
     _failing_since: float | None = None
     _has_worked = False
@@ -50,6 +52,7 @@ class Controller(ABC):
         values, began = None, time.monotonic()
         try:
             self.reconcile(view)
+            self._await_next_environment(view)
         except (Failure, OSError) as cause:
             error = cause
         try:
@@ -65,6 +68,12 @@ class Controller(ABC):
         if self._has_worked and self._has_failed_for(OUTAGE_S):
             head["outage"] = True
         return {**head, "state": state, "message": message, "values": values}
+
+    def _await_next_environment(self, view: View) -> None:
+        """The service works, but will restart with that version, so `--wait` must not end yet."""
+        about = view.local.get("environments", {}).get(self.environment, {})
+        if "prefix" in about and about.get("note") and not about.get("failed"):
+            raise Waiting(f"the next version of role.{self.environment}: {about['note']}")
 
     def _state_after(self, error: Exception | None, began: float) -> str:
         self._has_worked |= error is None

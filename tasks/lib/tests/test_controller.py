@@ -76,3 +76,19 @@ def test_a_failure_is_an_outage_only_after_the_service_has_worked(monkeypatch):
         monkeypatch.setattr(time, "monotonic", lambda now=now: now)
         controller.error = error
         assert ("outage" in controller.status(View(Node("a", "a", ""), {}))) == is_outage
+
+
+@pytest.mark.parametrize(
+    ("about", "state", "message"),
+    [
+        ({"note": "building"}, "working", "the next version of role.web: building"),
+        ({"note": "no channel can be reached", "failed": True}, "ready", ""),
+        ({"note": ""}, "ready", ""),
+    ],
+)
+def test_a_service_is_not_ready_while_its_next_environment_is_to_come(about, state, message):
+    controller = Raising()
+    controller.error, controller.environment = None, "web"
+    local = {"environments": {"web": {"prefix": "/old", **about}}}
+    status = controller.status(View(Node("id", "node1", ""), {}, local=local))
+    assert (status["state"], status["message"]) == (state, message)

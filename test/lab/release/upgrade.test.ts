@@ -28,8 +28,16 @@ let token: string
 let turns: Turns | undefined
 let before: Record<string, unknown>
 let sizes: string
+let started: string[]
 
 const SIZES = `sinfo -hN -p all -o %m; kubectl get nodes -o jsonpath='{..allocatable.memory}'`
+
+/** When the hub's containers and each node's daemons have started. */
+function startTimes(): Promise<string[]> {
+  const hub = `kubectl -n jupyter get pods -o jsonpath='{..containerStatuses..startedAt}'`
+  const units = `systemctl show -P ExecMainStartTimestampMonotonic 'slurm*d.service' 'kube*.service'`
+  return Promise.all([lab.node.read(hub), ...lab.nodes.map((node) => node.read(`${units} | sort`))])
+}
 
 test.before(async () => lab.create('all', addReleaseDisk, await releasedCheckout(LAST_RELEASE)))
 test.after(async () => {
@@ -58,9 +66,14 @@ test('upgrade keeps the users, the homes, the environment and the objects, and m
   const deb = await ensurePackage()
   const printed = await lab.fromOutside('upgrade', deb, '--timeout', '20m')
   assert.equal(printed.match(/: upgraded and ready$/gm)?.length, 3, printed)
-  await converge(lab.node)
+  started = await startTimes()
   assert.deepEqual(await nodesWithout(deb, lab.nodes), [])
   assert.deepEqual(await contents(lab.cluster), before)
+})
+
+test('selftest passes at once', async () => {
+  const { exitCode, stdout, stderr } = await lab.node.sh('cluster-os selftest')
+  assert.equal(exitCode, 0, stdout.replaceAll(/^ok .*\n/gm, '') + stderr)
 })
 
 test('the running job was not disturbed, and the queue, the history and the login are kept', async () => {
@@ -80,6 +93,10 @@ test('the nodes cache folders once the job has ended, and no read was stale on t
   await turns.stop()
   assert.deepEqual(turns.stale, [])
   await lab.node.read('rm -r ~demo/turns-*')
+})
+
+test('no service has restarted since upgrade said that the cluster is ready', async () => {
+  assert.deepEqual(await startTimes(), started)
 })
 
 test("SLURM's and Kubernetes' sizes stay until the operator accepts the new ones", async () => {
