@@ -25,6 +25,28 @@ const services = (all: Record<string, ServiceStatus['health']>): ServiceStatus[]
     failed: [],
   }))
 
+/** The lines of `--wait`, without a terminal, for an agent that gives these answers in turn. */
+async function printedWhile(answers: readonly object[]): Promise<string[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'own-change-'))
+  const [socket, left] = [join(folder, 'socket'), [...answers]]
+  const server = await serveUnix(socket, (_, answer) => {
+    answer.write(left.shift())
+    answer.end()
+  })
+  const { said, context } = surround()
+  try {
+    assert.equal(await awaitConverged({ socket }, context, 2, { changed: USERS }), 0)
+  } finally {
+    await server.close()
+    rmSync(folder, { recursive: true })
+  }
+  assert.equal(said.stdout, '')
+  return said.stderr
+    .replaceAll(/^ *\d+ s +/gm, '')
+    .trimEnd()
+    .split('\n')
+}
+
 test('a change belongs to the roles whose entries differ, and a user to the role users', () => {
   for (const [text, after, expected] of [
     ['', 'users: {ada: {}}', USERS],
@@ -60,33 +82,25 @@ test('--wait reports it once, under the new version, and goes on waiting', async
     { config: 2, services: services({ users: 'ok', web: 'converging' }) },
     { config: 2, services: services({ users: 'ok', web: 'ok' }) },
   ]
-  const folder = mkdtempSync(join(tmpdir(), 'own-change-'))
-  const socket = join(folder, 'socket')
-  const server = await serveUnix(socket, (_, answer) => {
-    answer.write(answers.shift())
-    answer.end()
-  })
-  const { said, context } = surround()
-  try {
-    assert.equal(await awaitConverged({ socket }, context, 2, { changed: USERS }), 0)
-  } finally {
-    await server.close()
-    rmSync(folder, { recursive: true })
-  }
-  assert.equal(said.stdout, '')
-  assert.deepEqual(
-    said.stderr
-      .replaceAll(/^ *\d+ s +/gm, '')
-      .trimEnd()
-      .split('\n'),
-    [
-      'users: 0/1 ready',
-      'web: 0/1 ready',
-      'the change to users is in effect; still waiting for web',
-      'users: 1/1 up to date, 1/1 ready',
-      'web: 1/1 up to date, 1/1 ready',
-    ],
-  )
+  assert.deepEqual(await printedWhile(answers), [
+    'users: 0/1 ready',
+    'web: 0/1 ready',
+    'the change to users is in effect; still waiting for web',
+    'users: 1/1 up to date, 1/1 ready',
+    'web: 1/1 up to date, 1/1 ready',
+  ])
+})
+
+test('a log does not get each step of each node', async () => {
+  const [users] = services({ users: 'converging' })
+  const steps = ['one', 'two', 'three', 'four', 'five'].map((reason) => [
+    { ...users, pending: [{ node: 'a', reason }] },
+  ])
+  const answers = [...steps, services({ users: 'ok' })].map((all) => ({ config: 2, services: all }))
+  const lines = await printedWhile(answers)
+  assert.equal(lines.at(0), 'users: 0/1 ready (a: one)')
+  assert.equal(lines.at(-1), 'users: 1/1 up to date, 1/1 ready')
+  assert.ok(lines.length < answers.length, lines.join('\n'))
 })
 
 test.run()

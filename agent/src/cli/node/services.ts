@@ -24,6 +24,8 @@ const POLL_MS = 500
 /** A first failure is retried after 10 s, so it is final only when it has lasted longer. */
 const FAILED_FOR_MS = 20_000
 const NODES_SHOWN = 5
+/** Without a terminal, steps that change no role's health are printed at most this often. */
+const LOG_EVERY_MS = 15_000
 
 /** `3/3 up to date, 2/3 ready, leader node2`. */
 export function serviceLine(service: ServiceStatus): string {
@@ -133,12 +135,17 @@ export async function awaitConverged(
   const nodes = new Map<string, string>()
   let isReported = false
   let failedSinceMs: number | undefined
+  let shown = { healths: '', atMs: Number.NEGATIVE_INFINITY }
   for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
     const status = await askOnce<Status>({ ask: 'status' }, flags, context)
     const services = (status.services ?? []).filter(({ role }) => role === (only ?? role))
     const isActive = (status.config ?? version) >= version
     const lines = services.map((service) => progressLine(service, !isPerNode))
-    if (isActive) {
+    const nowMs = systemClock.now()
+    const healths = services.map(({ role, health }) => `${role} ${health}`).join()
+    const isDue = healths !== shown.healths || nowMs - shown.atMs >= LOG_EVERY_MS
+    if (isActive && (isDue || context.errorTerminal || nowMs - startMs >= limitMs)) {
+      shown = { healths, atMs: nowMs }
       const own = services.filter(({ role }) => changed.some((each) => each.role === role))
       const events = isPerNode ? nodeChanges(changed.length > 0 ? own : services, nodes) : []
       const inEffect = inEffectLine(changed, services)
@@ -151,7 +158,6 @@ export async function awaitConverged(
     const open = services.filter(isOpen)
     if (isActive && open.length === 0) return 0
     const failed = isActive ? open.filter(({ health }) => health === 'failed') : []
-    const nowMs = systemClock.now()
     failedSinceMs = failed.length === 0 ? undefined : (failedSinceMs ?? nowMs)
     const hasFailed = nowMs - (failedSinceMs ?? nowMs) >= FAILED_FOR_MS
     if (!hasFailed && nowMs - startMs < limitMs) continue
