@@ -2,25 +2,21 @@
 // operator's folder and the backup, three new machines become the same cluster. The operator works
 // from this machine.
 import assert from 'node:assert/strict'
-import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ensurePackage, Operator } from '../../../lab/agents.ts'
-import { joinNodes } from '../../../lab/create.ts'
-import { SERVICES_BASE } from '../../../lab/image.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { USB_TARGET } from '../acceptance/backups.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
 import { hubFaultTests } from '../acceptance/notebooks.ts'
 import { logIn, openBrowser } from '../browser.ts'
-import { Cluster } from '../cluster.ts'
 import { addDisk } from '../disks.ts'
 import { ASK_HELLO, converge, deployHello, podNodes } from '../kubernetes.ts'
 import { passwd } from '../logins.ts'
-import { destroyNodes, startNodes } from '../nodes.ts'
+import { destroyNodes } from '../nodes.ts'
 import { untilThere } from '../wait.ts'
+import { replaceMachines } from './disaster.ts'
 
 const test = labSuite('lab/release/recovery', { timeoutMs: 2_400_000 })
 
@@ -92,18 +88,8 @@ test('a cluster in use is backed up', async () => {
 })
 
 test('new machines get the same users, files, history, environments and objects', async () => {
-  await $`docker exec ${lab.nodes[1].container} tar -C /srv/usb -c backup | tar -C ${kept} -x`
-  cpSync(join(lab.cluster.started.lab.folder, 'operator'), join(kept, 'operator'), {
-    recursive: true,
-  })
-  await destroyNodes(lab.cluster.started)
-  const started = await startNodes(3, { base: SERVICES_BASE, shared: kept })
-  await $`cp -a ${join(kept, 'operator')} ${started.lab.folder} && chmod -R go= ${started.lab.folder}/operator`
-  lab.cluster = Cluster.of(started)
   isRecovered = true
-  const [seed, deb] = [new Operator(started.lab).seed('new'), await ensurePackage()]
-  await joinNodes(lab.nodes, deb, seed)
-  await lab.cluster.ready('mesh')
+  await replaceMachines(lab, lab.nodes[1], kept)
   const moved = ['--target', 'node3:/mnt/shared/backup']
   await lab.fromOutside('backup', 'recover', join(kept, 'recovery.json'), ...moved)
   assert.deepEqual(await facts(), before)
