@@ -18,7 +18,7 @@ import {
   runToEnd,
   setDeadline,
 } from '../course/pages.ts'
-import { untilThere } from '../wait.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { linksOf } from './students.ts'
 
@@ -28,7 +28,8 @@ Student One,lise@example.edu,0071
 Student Three,sam@example.edu,0073`
 const ENVIRONMENT = 'channels: [conda-forge]\ndependencies: [python=3.12, ipykernel]\n'
 const HUB_POD = 'kubectl -n jupyter get pods -l app=hub -o name'
-const PAGE = '/hub/class/physics/assignments/ps1'
+const CLASS = '/hub/class/physics'
+const PAGE = `${CLASS}/assignments/ps1`
 const REASON = 'Because $x^2 = |x| \\cdot |x|$, and $\\frac{|x|}{1} \\geq 0$.'
 
 const untilRow = (page: Page, name: string, hasText: RegExp) =>
@@ -173,6 +174,28 @@ async function endLesson(lab: ServicesLab, page: Page): Promise<void> {
   assert.match(await page.innerText('#link'), /^https:\/\/[\d.]+:30443\/hub\/invite#\w{32}$/)
 }
 
+async function handInOtherWork(lab: ServicesLab, page: Page): Promise<void> {
+  await lab.as('lise', 'echo words >essay.txt')
+  await page.goto('/hub/courses')
+  await page.getByLabel('A file or folder in your home').fill('essay.txt')
+  assert.match(await press(page, 'Hand in'), /^Receipt for essay.*, 1 file, 6 bytes$/)
+}
+
+/** The request is sent without the page, which would take longer to load than the start. */
+async function stopWhileStarting(lab: ServicesLab, teacher: Page, student: Page): Promise<void> {
+  const _xsrf = await teacher.evaluate<string>('jhdata.xsrf_token')
+  await student.goto('/hub/spawn')
+  await button(student, 'Start').click()
+  await student.waitForURL(/spawn-pending/)
+  const form = { _xsrf, student: 'lise', action: 'stop' }
+  assert.ok((await teacher.request.post(CLASS, { form })).ok())
+  await until('the notebook has stopped', async () => {
+    await teacher.goto(CLASS)
+    return !/starting|running|stopping/.test(await row(teacher, 'lise').innerText())
+  })
+  for (const node of lab.nodes) await untilThere(node, '! pgrep -u lise')
+}
+
 async function teach(lab: ServicesLab, browser: Browser): Promise<void> {
   await linksOf(lab, 'invite ada lise otto')
   const teacher = await enter(lab, browser, 'ada')
@@ -193,6 +216,8 @@ async function teach(lab: ServicesLab, browser: Browser): Promise<void> {
   await mark(teacher, receipt)
   await readFeedback(lise)
   await endLesson(lab, teacher)
+  await handInOtherWork(lab, lise)
+  await stopWhileStarting(lab, teacher, lise)
 }
 
 export function assignmentTests(test: Suite, lab: ServicesLab): void {
