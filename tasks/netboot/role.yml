@@ -26,5 +26,5 @@ commands:
       --no-coordinate: "accept: the machines never vote or lead"
       --json: "list: print JSON"
     examples:
-      - start cluster-os-1.0.0-debian13-amd64.img.zst --for 1h
+      - start cluster-os-1.1.0-debian13-amd64.img.zst --for 1h
       - accept 3fa9-1c07-b2e4-88d0
