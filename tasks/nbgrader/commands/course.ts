@@ -37,6 +37,15 @@ function summaryOf(rows: readonly Row[]): string {
   return parts.join('; ')
 }
 
+/** The summary's line on the last day of the new students' accounts, if it matters. */
+function expiryLines(students: readonly Row[]): string[][] {
+  const [added] = inState(students, 'new')
+  const usual = students.map(({ entry }) => entry.expires).find(Boolean)
+  if (added === undefined || usual === undefined) return []
+  const never = `never, unlike the other students; to change that, add --expires ${usual}`
+  return [['expires', added.expires ?? never]]
+}
+
 export async function command(
   [, name, file]: readonly string[],
   flags: CourseFlags,
@@ -75,6 +84,7 @@ export async function command(
   const lines = [
     ['course', name],
     ['students', summaryOf(students)],
+    ...expiryLines(students),
     ['teachers', summaryOf(teachers)],
     ...edits.map(([label, { about }]) => [label, about]),
   ]

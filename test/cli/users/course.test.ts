@@ -81,6 +81,12 @@ test('the same command changes nothing, and with a longer list invites only the 
   assert.equal(JSON.stringify(left), JSON.stringify([OTHER_LESSON]))
 })
 
+test('a latecomer who would outlast the class is pointed out', async () => {
+  assert.match(await done(add(3, `${TEACHERS} --expires 2099-06-30`)), /^expires +2099-06-30$/m)
+  await active()
+  assert.match(await done(add(4, '--check')), /^expires +never, unlike .* --expires 2099-06-30$/m)
+})
+
 test('a mistake in any part changes nothing', async () => {
   for (const [command, error] of [
     [add(3, ''), /has no teacher yet/],
