@@ -32,8 +32,10 @@ test('who is cut off is listed as not asked, and the end is not a good one', asy
     { id: 'ed25519:00', hostname: 'node1', state: 'dead' },
     { id: 'ed25519:01', hostname: 'node2', state: 'left' },
   ]
-  const server = await serveUnix(socket, (_, answer) => {
+  const forgotten = { id: 'ed25519:03', hostname: 'node3', state: 'dead' }
+  const server = await serveUnix(socket, (request, answer) => {
     for (const member of members) answer.write(member)
+    if (/withAbsent\W+true/.test(JSON.stringify(request))) answer.write(forgotten)
     answer.end()
   })
   const { said, context } = surround()
@@ -41,6 +43,7 @@ test('who is cut off is listed as not asked, and the end is not a good one', asy
     assert.equal(await explainRevocation('ed25519:02', { socket }, context), 1)
     assert.match(said.stdout, /^node1 \(dead\) +(not asked *){4}$/m)
     assert.match(said.stdout, /^node2 \(left\) +(not asked *){4}$/m)
+    assert.match(said.stdout, /^node3 \(dead\) +(not asked *){4}$/m)
   } finally {
     await server.close()
     rmSync(folder, { recursive: true })

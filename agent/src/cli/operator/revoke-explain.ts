@@ -26,7 +26,7 @@ export async function explainRevocation(
   flags: AskFlags,
   context: CommandContext,
 ): Promise<number> {
-  const members = await askMembers(flags, context)
+  const members = await askMembers(flags, context, true)
   const others = members.filter(({ id }) => id !== node)
   const living = others.filter(({ state }) => REACHED.includes(state))
   // An unreachable member may lack the revocation, and still work with the revoked node.
