@@ -33,7 +33,7 @@ test.before(async () => {
   // The disk for backups, on the node that makes them and on the one that replaces it.
   for (const node of [second, fifth]) await addDisk(node, 'mnt', 500, ['/mnt/usb'])
   const newer = await newerPackage(await ensurePackage(), desk.home)
-  renameSync(newer, join(desk.home, 'work/cluster-os_0.2.0_amd64.deb'))
+  renameSync(newer, join(desk.home, 'work/cluster-os_1.2.0_amd64.deb'))
 })
 
 test.after(async () => {

@@ -74,7 +74,8 @@ class Protection:
             what = f"files may be missing without the revoked {view.names(away)}"
             fix = f"keep its disk; to go on: cluster-os config set roles.{NAME}.vars.shared_accept_loss {word}"
         elif away:
-            what, fix = f"the copy on {view.names(away)} is not in use", "bring that server back"
+            what = f"the copy on {view.names(away)} is not in use"
+            fix = "switch that machine on, or remove it if it is dead"
         elif health and health.split:
             what, fix = "the copies of some files differ", f"{heal} split-brain"
         elif time.time() - self._whole_at > BEHIND_S:

@@ -125,7 +125,10 @@ test('with the first contact dead, a variable, a role and the machine itself can
   const said = await desk.read(`cluster-os deploy motd ${SIGNED}`)
   assert.match(said, /^motd 1\.0\.1: was 1\.0\.0$[^]*^\+\{\{ greeting \}\}!$/m)
   await assertGreetings(() => '1.10!')
-  assert.match(await desk.read(`cluster-os remove node1 --no-wait ${SIGNED}`), /^node1 is removed/m)
+  assert.match(
+    await desk.read(`cluster-os remove node1 --no-wait ${SIGNED}`),
+    /^node1 is removed\. Erase/m,
+  )
   assert.match(await desk.read('cluster-os revoke node1 --explain'), /^node2 +nothing/m)
   assert.doesNotMatch(await desk.read('cluster-os nodes'), /node1/)
 })

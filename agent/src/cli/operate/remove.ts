@@ -61,7 +61,10 @@ export async function removeCommand(
     await awaitConverged({ ...flags, wait: true, timeout: SETTLED_WITHIN }, context)
   }
   if (!isPresent(member)) context.write(`${SECRETS_LATER}\n`)
-  context.write(`${name} is removed. To clean the machine, run there: apt purge cluster-os\n`)
+  const cleaning = isPresent(member)
+    ? 'To clean the machine, run there: apt purge cluster-os'
+    : "Erase its disk, which holds the cluster's secrets."
+  context.write(`${name} is removed. ${cleaning}\n`)
   return 0
 }
 

@@ -167,7 +167,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   bundle: ['build motd', 'sign motd-1.0.0.bundle', 'push motd-1.0.0.bundle'],
   pause: ['motd --for 2h'],
   unpause: ['motd'],
-  upgrade: ['--check', 'cluster-os_0.2.0_amd64.deb', '--system', '--system updates.tar'],
+  upgrade: ['--check', 'cluster-os_1.2.0_amd64.deb', '--system', '--system updates.tar'],
   wake: ['node7'],
   sleep: ['--check'],
   maintenance: ['node3', 'node3 --end'],
