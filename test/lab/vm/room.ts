@@ -65,6 +65,7 @@ export class Room {
   async #serveDhcp(leases: string): Promise<void> {
     const { stdout } = await $`docker network inspect --format ${'{{.Id}}'} ${this.#lab.lab.name}`
     this.#bridge = `br-${stdout.slice(0, 12)}`
+    await $`iptables -I ${this.#broadcastRule()}`
     const prefix = this.member.ipv4.replace(/\.\d+$/, '')
     await $`ip netns add ${NAME}`
     await $`ip link add ${NAME} type veth peer name eth0 netns ${NAME}`
@@ -84,6 +85,11 @@ export class Room {
       `--dhcp-leasefile=${leases}`,
     ]
     this.#dhcp = spawn('ip', ['netns', 'exec', NAME, 'dnsmasq', ...options], { stdio: 'inherit' })
+  }
+
+  /** On an offline network, Docker drops what is not addressed to its subnet, and so DHCP. */
+  #broadcastRule(): string[] {
+    return ['DOCKER-USER', '-i', this.#bridge, '-o', this.#bridge, '-j', 'ACCEPT']
   }
 
   async #plug(link: string): Promise<void> {
@@ -107,7 +113,7 @@ export class Room {
   async close(): Promise<void> {
     if (this.#dhcp?.kill() === true) await once(this.#dhcp, 'close')
     for (const link of this.#links) await $({ nothrow: true })`ip link del ${link}`
-    await $({ nothrow: true })`ip netns del ${NAME}`
+    await $({ nothrow: true })`ip netns del ${NAME}; iptables -D ${this.#broadcastRule()}`
     await this.#lab.remove()
   }
 }
