@@ -148,6 +148,24 @@ test('the controller of a machine that was suspended does no harm when it wakes'
   await assertBack(leader, next, ids, 'paused')
 })
 
+test('the controller fails over although a wrong setting fails the role on every node', async () => {
+  await growToThree()
+  const leader = await cluster.leaderOf('slurm')
+  const ids = await fillQueue(cluster, leader, 'slip')
+  const users = 'users: {demo: {}}\n'
+  const slip = 'roles: {slurm: {vars: {slurm_settings: {MaxArraySise: 4000}}}}\n'
+  await cluster.desired.apply(users + slip, cluster.first)
+  await cluster.untilService('slurm', ({ failed }) => failed.length >= 3)
+  await cluster.kill(leader)
+  await finishQueue(cluster, ids, 'slip')
+  const logs = cluster.up.map((node) => node.read('journalctl -u slurmctld'))
+  const allocated = new RegExp(`Allocate JobId=(${ids.join('|')}) NodeList=${leader.name}`)
+  assert.doesNotMatch((await Promise.all(logs)).join(), allocated)
+  await cluster.desired.apply(users, cluster.first)
+  await cluster.restart(leader)
+  await cluster.ready('slurm')
+})
+
 test('all nodes lose power at once: the queue and the history are there', async () => {
   await growToThree()
   const done = await submit(cluster.first, 'true')
