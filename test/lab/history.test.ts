@@ -105,7 +105,7 @@ test("with the leader's controller stopped, the checker finds a job that ran twi
   await signalController(leader, 'STOP')
   // slurmctld saves by itself every five minutes, counted from here.
   await leader.read('scontrol reconfigure')
-  await startBy('Backfill', node, runs.adopt(90), '-J run')
+  await startBy('Backfill', node, await runs.adopt(90), '-J run')
   await node.read('sleep 12')
   const beginMs = Date.now()
   await lab.cluster.kill(leader)

@@ -17,8 +17,8 @@ export interface Fault {
 const [BEFORE_MS, AFTER_MS] = [10_000, 10_000]
 /** Until SLURM has a node back that has returned, it may requeue that node's jobs. */
 const RETURN_MS = 60_000
-/** On each node's own disk, so that a fault of /shared hides nothing. */
-const LOG = '/var/tmp/history-runs'
+/** On each node's own disk, so that a fault of /shared hides nothing. A job has its own /tmp. */
+const LOG = '/var/local/history-runs'
 const PAUSE_MS = 7000
 const SECONDS = [2, 25, 6, 14]
 
@@ -35,11 +35,13 @@ export class Runs {
   readonly submitted = new Map<string, number>()
   readonly #nodes: readonly TestNode[]
   readonly #seconds = new Map<string, number>()
+  readonly #hasLogs: Promise<unknown>
   #loop: Promise<void> | undefined
   #isStopped = false
 
   constructor(nodes: readonly TestNode[]) {
     this.#nodes = nodes
+    this.#hasLogs = Promise.all(nodes.map((node) => node.read(`install -m 666 /dev/null ${LOG}`)))
   }
 
   #prepare(seconds: number): [name: string, script: string] {
@@ -50,7 +52,8 @@ export class Runs {
   }
 
   /** The script of a job that the caller submits, with the job name `run`. */
-  adopt(seconds: number): string {
+  async adopt(seconds: number): Promise<string> {
+    await this.#hasLogs
     const [name, script] = this.#prepare(seconds)
     this.submitted.set(name, Date.now())
     return script
@@ -67,6 +70,7 @@ export class Runs {
   /** Every other job has a start time, so that the backfill scheduler often starts it. */
   start(): void {
     const run = async (): Promise<void> => {
+      await this.#hasLogs
       for (let turn = 0; !this.#isStopped; turn++) {
         const node = this.#nodes[turn % this.#nodes.length] as TestNode
         const seconds = SECONDS[Math.floor(turn / 2) % SECONDS.length] as number
