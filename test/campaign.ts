@@ -17,6 +17,7 @@ const FILES_BY_SUITE: ReadonlyMap<string, readonly string[]> = new Map([
   [
     'upgrade',
     [
+      'test/lab/recover-release.test.ts',
       'test/lab/upgrade-mesh.test.ts',
       'test/lab/upgrade-receipts.test.ts',
       'test/lab/upgrade-services.test.ts',

@@ -21,8 +21,6 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'backup rotate-password': 'lab/lost-machine.test.ts runs it, as revoke prints it',
   'kubernetes rotate-keys': 'as backup rotate-password',
   'make verify': 'runs these tests; CI runs it',
-  'make test-release': 'takes hours; it is run for each release',
-  'make campaign FOR=2h': 'takes hours; harness/ledger.test.ts runs a short soak',
   'https://ADDRESS:30443/hub/user-redirect/git-pull?repo=/shared/groups/physics/handouts/week1&branch=main&urlpath=lab/tree/week1':
     'needs a browser; lab/acceptance/lesson.ts opens such a link',
 }

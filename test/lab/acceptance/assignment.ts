@@ -183,11 +183,11 @@ async function handInOtherWork(lab: ServicesLab, page: Page): Promise<void> {
 
 /** The request is sent without the page, which would take longer to load than the start. */
 async function stopWhileStarting(lab: ServicesLab, teacher: Page, student: Page): Promise<void> {
-  const _xsrf = await teacher.evaluate<string>('jhdata.xsrf_token')
+  const token = await teacher.evaluate<string>('jhdata.xsrf_token')
   await student.goto('/hub/spawn')
   await button(student, 'Start').click()
   await student.waitForURL(/spawn-pending/)
-  const form = { _xsrf, student: 'lise', action: 'stop' }
+  const form = { _xsrf: token, student: 'lise', action: 'stop' }
   assert.ok((await teacher.request.post(CLASS, { form })).ok())
   await until('the notebook has stopped', async () => {
     await teacher.goto(CLASS)
