@@ -17,8 +17,8 @@ export const untilHealthy = (node: TestNode): Promise<void> =>
   untilPrinted(node, 'status', /^healthy/)
 
 /** It has to pass. Returns its rows. */
-export async function selftest(node: TestNode): Promise<string> {
-  const { exitCode, stdout, stderr } = await node.sh('cluster-os selftest --wait')
+export async function selftest(node: TestNode, flags = '--wait'): Promise<string> {
+  const { exitCode, stdout, stderr } = await node.sh(`cluster-os selftest ${flags}`)
   // The runner's summary shows only the first lines of a failure.
   assert.equal(exitCode, 0, stdout.replaceAll(/^ok .*\n/gm, '') + stderr)
   return stdout

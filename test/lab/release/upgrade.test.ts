@@ -72,8 +72,7 @@ test('upgrade keeps the users, the homes, the environment and the objects, and m
 })
 
 test('selftest passes at once', async () => {
-  const { exitCode, stdout, stderr } = await lab.node.sh('cluster-os selftest')
-  assert.equal(exitCode, 0, stdout.replaceAll(/^ok .*\n/gm, '') + stderr)
+  await selftest(lab.node, '')
 })
 
 test('the running job was not disturbed, and the queue, the history and the login are kept', async () => {
