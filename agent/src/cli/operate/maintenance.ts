@@ -133,7 +133,7 @@ export async function shutdownCommand(
   flags: MaintenanceFlags,
   context: CommandContext,
 ): Promise<number> {
-  const members = await askMembers(flags, context)
+  const members = await askMembers(flags, context, true)
   // The member that this command works through is the last to go.
   const nodes = members.filter(isPresent).toSorted((a, b) => Number(a.isSelf) - Number(b.isSelf))
   const down = members.filter(({ state }) => state === 'dead')
