@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_os import site_proxy
-from cluster_os.controller import Controller
+from cluster_os.controller import Controller, is_pending
 from cluster_os.live import NOTICE
 from cluster_os.system import Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, Values, View
@@ -204,8 +204,7 @@ def expires_soon(certificate: str, day: int) -> bool:
 
 def outdated(environment: Values) -> list[dict[str, str]]:
     """After an upgrade the old environment stays if it is a packed file, or the new one fails."""
-    is_building = environment.get("note") and not environment.get("failed")
-    if is_building or "prefix" not in environment:
+    if is_pending(environment) or "prefix" not in environment:
         return []
     for found in Path(environment["prefix"]).glob("lib/python*/site-packages/jupyterhub-[0-9]*"):
         version = found.stem.partition("-")[2]

@@ -23,6 +23,11 @@ def wake() -> None:
     os.kill(os.getpid(), signal.SIGHUP)
 
 
+def is_pending(environment: Values) -> bool:
+    """Whether a version of a role's environment is being built or fetched."""
+    return bool(environment.get("note")) and not environment.get("failed")
+
+
 class Controller(ABC):
     # Without a new view, a ready controller runs again after this time. `reconcile` may change it.
     interval_s: float = 60
@@ -72,7 +77,7 @@ class Controller(ABC):
     def _await_next_environment(self, view: View) -> None:
         """The service works, but will restart with that version, so `--wait` must not end yet."""
         about = view.local.get("environments", {}).get(self.environment, {})
-        if "prefix" in about and about.get("note") and not about.get("failed"):
+        if "prefix" in about and is_pending(about):
             raise Waiting(f"the next version of role.{self.environment}: {about['note']}")
 
     def _state_after(self, error: Exception | None, began: float) -> str:

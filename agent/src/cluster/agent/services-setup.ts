@@ -116,15 +116,7 @@ export class Services {
       isOnProbation: (role) => this.overload.isOnProbation(role),
       silenceMs: (id) => clock.now() - (network.gossip.memberTable.get(id)?.heardMs ?? 0),
       isOn: (role) => this.#isOn(role),
-      isApplied: ({ role, version, bundle, pausedUntilMs }) => {
-        const entry = this.progress.of(role)
-        // While a role has no rounds, it fails over with what the node has. So does one that has
-        // failed: such a node is a candidate only if all others have failed too.
-        const isStuck = isUpgrading(this.placement.members) || entry?.state === 'failed'
-        const isFrozen = pausedUntilMs !== undefined || (bundle === undefined && isStuck)
-        if (isFrozen) return entry?.hasSucceeded === true
-        return entry?.state === 'ok' && entry.version === version && entry.isLeader === true
-      },
+      progress: this.progress,
       isRevoked,
       onChange,
     })

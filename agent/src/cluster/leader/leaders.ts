@@ -4,13 +4,14 @@ import { join } from 'node:path'
 import { type Clock, sinceBoot } from '../../shared/sys/clock.ts'
 import type { Elections } from '../election/driver/driver.ts'
 import type { Gate } from '../gate/gate.ts'
-import { isPresent } from '../node/member-view.ts'
+import { isPresent, isUpgrading } from '../node/member-view.ts'
 import { briefOf, type RoleReport } from '../node/published.ts'
 import { isInGroup } from '../placement/groups.ts'
 import { type PlacedMember, type Placement, reportOf } from '../placement/placement.ts'
 import { tiersOf } from '../placement/tiers.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleSpec, TokenView } from '../reconciler/assignment.ts'
+import type { NodeProgress } from '../rollout/progress.ts'
 import { isTarget } from '../rollout/summary.ts'
 import { snapshotFailure, systemdGuard } from './guard.ts'
 import { Leadership, type LeaderView, type Lease } from './leadership.ts'
@@ -29,7 +30,7 @@ export interface LeadersPort {
   readonly placement: () => Placement
   readonly isOn: (role: string) => boolean
   readonly isOnProbation: (role: string) => boolean
-  readonly isApplied: (work: RoleSpec) => boolean
+  readonly progress: Pick<NodeProgress, 'of'>
   /** Time since this node last received a message from that one. */
   readonly silenceMs: (id: NodeId) => number
   readonly isRevoked: (id: NodeId) => boolean
@@ -224,7 +225,17 @@ export class Leaders {
       startTimeoutMs,
       candidates: this.candidates(work),
       claims,
-      isApplied: this.#port.isApplied(work),
+      isApplied: this.#isApplied(work),
     }
+  }
+
+  #isApplied({ role, version, bundle, pausedUntilMs }: RoleSpec): boolean {
+    const entry = this.#port.progress.of(role)
+    // While a role has no rounds, it fails over with what the node has. So does one that has
+    // failed: such a node is a candidate only if all others have failed too.
+    const isStuck = isUpgrading(this.#port.placement().members) || entry?.state === 'failed'
+    const isFrozen = pausedUntilMs !== undefined || (bundle === undefined && isStuck)
+    if (isFrozen) return entry?.hasSucceeded === true
+    return entry?.state === 'ok' && entry.version === version && entry.isLeader === true
   }
 }
