@@ -17,6 +17,10 @@ const UNKNOWN: Readonly<Record<string, string>> = {
   'Publish the peer entry': 'the key is not made yet',
   'Write the peers': 'the key is not made yet',
   'Compare the tunnels with the file': 'the key is not made yet',
+  'Start at boot': 'a command that must not run',
+  'Bring cos0 up': 'that command names the unit',
+  'Restart cos0': 'it depends on whether the unit was started',
+  'Reload cos0': 'it depends on whether the unit was started',
 }
 
 interface HostResult {
