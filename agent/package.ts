@@ -97,7 +97,6 @@ put(join(PARTS, 'resident'), `${LIB}/resident`, 0o755)
 put(join(PARTS, 'launcher'), 'usr/bin/cluster-os', 0o755)
 put(join(PARTS, 'gate'), `${LIB}/gate`, 0o755)
 for (const unit of UNITS) put(join(PARTS, unit), `usr/lib/systemd/system/${unit}`, 0o644)
-put(join(PARTS, 'ssh.conf'), 'usr/lib/systemd/system/ssh.service.d/cluster-os.conf', 0o644)
 put(join(PARTS, 'needrestart.conf'), NEEDRESTART, 0o644)
 for (const folder of ['playbooks', 'tasks']) putTree(folder, `usr/share/cluster-os/${folder}`)
 // So that a site's controller can import it.
