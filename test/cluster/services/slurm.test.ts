@@ -276,9 +276,43 @@ test("salloc's shell is on the reserved node only by the setting, and a site's o
   )
 })
 
-test('an array that is refused is told its limit', async () => {
+/** What job_submit.lua prints when these Lua statements follow it. */
+async function runSubmitScript(vars: object, statements: string): Promise<string> {
   await ensurePrograms({ 'lua5.1': 'lua5.1' })
-  const slurm = 'slurm = {SUCCESS = 0, jobs = {}, log_user = function(_, text) print(text) end}'
+  const slurm = `slurm = {SUCCESS = 0, NO_VAL = 2^32 - 2, jobs = {},
+    log_user = function(_, text) print(text) end}`
+  const msg = "lua={{ lookup('template', 'job_submit.lua.j2') | b64encode }}"
+  const { text } = await render('24.11.5-4', {}, vars, [{ debug: { msg } }])
+  const script = atob(/lua=([\w+/=]+)/.exec(text)?.[1] ?? assert.fail(text))
+  const input = [slurm, script, statements].join('\n')
+  return execFileSync('lua5.1', ['-'], { input, encoding: 'utf8' })
+}
+
+test('before a lesson, only an interactive job without --time is shortened to start now', async () => {
+  const rows: [job: string, freeMinutes: number, said: RegExp][] = [
+    [
+      'time_limit = slurm.NO_VAL',
+      600,
+      /limited to 599 minutes, so that it can start now.*\n599\n$/,
+    ],
+    ['time_limit = slurm.NO_VAL', 3, /waits until noon.*\n4294967294\n$/],
+    ['time_limit = slurm.NO_VAL', 2000, /^4294967294\n$/],
+    ['time_limit = slurm.NO_VAL, script = ""', 600, /waits until noon.*\n4294967294\n$/],
+    ['time_limit = 700', 600, /waits until noon.*below 600 minutes fits now\n700\n$/],
+  ]
+  for (const [job, free, said] of rows) {
+    const gaps = `all 0 ${free * 60} * now\\nall ${(free + 120) * 60} 999999 * noon\\n`
+    const statements = `local gaps = io.tmpfile(); gaps:write("${gaps}"); gaps:seek("set")
+      io.open = function(path) return path:find("gaps") and gaps end
+      os.time = function() return 0 end
+      local job = {${job}, time_min = slurm.NO_VAL, user_id = 1, mail_type = 0, environment = {}}
+      slurm_job_submit(job, {all = {default_time = 1440}})
+      print(job.time_limit)`
+    assert.match(await runSubmitScript({}, statements), said)
+  }
+})
+
+test('an array that is refused is told its limit', async () => {
   const rows: [object, string, RegExp][] = [
     [{}, '1-2000,2020-2024,100000%4', /^$/],
     [{}, '7,100001', /highest index of an array is 100000 /],
@@ -289,11 +323,8 @@ test('an array that is refused is told its limit', async () => {
     [{ slurm_settings: { SchedulerParameters: 'max_array_tasks=9' } }, '1-10', /have 9 tasks/],
   ]
   for (const [vars, array, said] of rows) {
-    const msg = "lua={{ lookup('template', 'job_submit.lua.j2') | b64encode }}"
-    const { text } = await render('24.11.5-4', {}, vars, [{ debug: { msg } }])
-    const input = `${slurm}\n${atob(/lua=([\w+/=]+)/.exec(text)?.[1] ?? assert.fail(text))}
-      slurm_job_submit({array_inx = "${array}", user_id = 20001, mail_type = 0, time_limit = 1}, {})`
-    assert.match(execFileSync('lua5.1', ['-'], { input, encoding: 'utf8' }), said)
+    const job = `{array_inx = "${array}", user_id = 20001, mail_type = 0, time_limit = 1}`
+    assert.match(await runSubmitScript(vars, `slurm_job_submit(${job}, {})`), said)
   }
 })
 
