@@ -42,6 +42,7 @@ interface Screen extends Status, Health, Offers {
 }
 
 const WATCH_MS = 1000
+const QUIET_POLLS = 10
 /** In a larger cluster, nodes with nothing to report are only counted. */
 const NODES_SHOWN = 30
 const CLEAR = '\u001b[H\u001b[2J'
@@ -50,6 +51,7 @@ const COLOURS = { healthy: 'green', converging: 'yellow', degraded: 'red' } as c
 export async function statusCommand(flags: StatusFlags, context: CommandContext): Promise<number> {
   waitLimitMs(flags)
   const code = flags.wait === true ? await awaitConverged(flags, context) : 0
+  if (flags.wait === true && code === 0) await awaitQuietMembers(flags, context)
   const look = async (): Promise<string> => {
     const screen = await askScreen(flags, context)
     if (flags.json !== true) return screenText(screen, flags.verbosity > 0, context)
@@ -69,6 +71,14 @@ export async function statusCommand(flags: StatusFlags, context: CommandContext)
     shown = now
   }
   return code
+}
+
+/** After any member's change, the agent calls the cluster converging for two seconds. */
+async function awaitQuietMembers(flags: StatusFlags, context: CommandContext): Promise<void> {
+  for (let polls = 0; polls < QUIET_POLLS && !context.signal.aborted; polls += 1) {
+    if ((await askOnce<Status>({ ask: 'status' }, flags, context)).stage !== 'converge') return
+    await pause(systemClock, WATCH_MS)
+  }
 }
 
 /** These two differ on every poll, which --watch would print as a change. */
