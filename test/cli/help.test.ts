@@ -42,6 +42,11 @@ test('the overview has about 20 daily commands, and points to the rest', async (
   assert.deepEqual(await callCli([]), { exitCode: 1, error: undefined, stdout: help, stderr: '' })
 })
 
+test('help for an action is the help of its command', async () => {
+  assert.equal(await said('help', 'course', 'add'), await said('help', 'course'))
+  assert.equal(await said('help', 'backup', 'setup'), await said('help', 'backup'))
+})
+
 test("a user's overview has existing actions, and no command of root or the operator", async () => {
   for (const [form] of FOR_USERS) {
     const [name = '', ...action] = form.split(' ')

@@ -66,7 +66,7 @@ export async function runCli(argv: readonly string[], base: CommandContext): Pro
   addOperatorRows(add, flagsOf, context)
   addAuthoring(add, context, () => cli.commands)
   const all: Option = ['--all', 'list every command, not only the daily ones']
-  add('help [command]', 'List the commands, or explain one', [all], ([name], values) =>
+  add('help [command] [action]', 'List the commands, or explain one', [all], ([name], values) =>
     help(name, cli, context, values['all'] === true),
   )
   const isKnown = (name = ''): boolean => cli.commands.some((each) => each.name === name)

@@ -254,7 +254,8 @@ def check_mounted(folder: Path) -> None:
 
     own = mount_of(folder)
     if own in (mount_of(Path("/")), mount_of(Path("/var"))):
-        raise Failure(f"the target is not mounted: {folder} is on the system disk")
+        advice = "mount another disk there"
+        raise Failure(f"the target is not mounted: {folder} is on the system disk; {advice}")
     if own[0].startswith("/dev/zram"):
         raise Failure(f"{folder} is in memory, which would be lost with the cluster")
     if own[1] in ("tmpfs", "devtmpfs", "fuse.glusterfs"):

@@ -109,7 +109,7 @@ def obstacle(pid: str) -> str:
         return f"its library could not be compiled: {read_text(BUILD_ERROR)[:120]}"
     if needs_remount(True, pid):
         return "it is mounted again when no job, login or pod uses it"
-    return "its library does not fit this version of GlusterFS"
+    return "it is still starting, or its library does not fit this version of GlusterFS"
 
 
 def note(pid: str, others: list[Node], is_actor: bool) -> str:

@@ -52,6 +52,7 @@ export async function explainRevocation(
         ...ARTEFACTS.map((name) => tell(found[at], name)),
       ])
       const head = ['MEMBER', 'GOSSIP', 'TUNNELS', 'SSH', 'ELECTIONS']
+      context.writeError('what each member still accepts from that node:\n')
       context.write(`${table([head, ...rows])}\n`)
       return isOver && away.length === 0 ? 0 : 1
     }

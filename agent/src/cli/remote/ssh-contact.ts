@@ -163,7 +163,7 @@ export class SshContact implements Contact {
     const failure = failures.find(gotFar) ?? failures[0]
     if (isOne && failure instanceof ClusterError && lacking(failure) === undefined) throw failure
     throw new ClusterError('UNREACHABLE', `no member answers by SSH:${reasons}`, {
-      hint: "name one, as root or with sudo: --via USER@HOST --via-options '-i KEY'",
+      hint: "switch the machines on, or name one, as root or with sudo: --via USER@HOST --via-options '-i KEY'",
     })
   }
 
