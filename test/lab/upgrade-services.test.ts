@@ -110,7 +110,7 @@ test('the hub knows the earlier login, and takes the password', async () => {
 
 test('status names the old JupyterHub, and the new one takes over its database', async () => {
   await untilPrinted(node, 'status', /it runs JupyterHub 5\.4\.3/)
-  await home.signed(ROOT, 'env', 'add', 'role.jupyter', newHub)
+  await home.signed(ROOT, 'env', 'add', 'role.jupyter', newHub, '--wait')
   const lock = readFileSync(join(ROOT, ENVIRONMENTS['role.jupyter']), 'utf8')
   const version = /jupyterhub==(\S+)/.exec(lock)?.[1]
   const asked = `import urllib.request as web; print(web.urlopen("http://10.43.0.80:8081/hub/api", timeout=9).read())`
