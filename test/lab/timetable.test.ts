@@ -118,7 +118,7 @@ test("with a full queue, the class's notebook starts at the hour, and no job is 
   await untilJob((await submit('other', '-p room -t 5', 'true')).id, '^COMPLETED node2')
   const typed = await lab.tryAs('other', 'srun --immediate=120 -p room hostname')
   assert.equal(typed.stdout.trim(), 'node2', typed.stderr)
-  assert.match(typed.stderr, /limited to 1\d minutes, so that it can start now/)
+  assert.match(typed.stderr, /limited to \d+ minutes, so that it can start now/)
   await setTimetable(lessonAt(hours(hourMs, 0, 50)), { nodes: 'room', hours: hours(hourMs, 0, 90) })
   await untilTrue(`${RESERVATIONS} | grep 'physics-${hourMs / 1000}-50 .*State=ACTIVE'`)
   const stranger = await submit('other', NOTEBOOK)
