@@ -76,7 +76,7 @@ const ROWS: readonly Row[] = [
   {
     id: 'srun',
     title: '`srun -N3 hostname`, warm, with accounting',
-    peer: 'static SLURM with the same prolog, epilog and accounting',
+    peer: 'static SLURM with the same prolog, epilog, private /tmp and accounting',
     unit: 's',
     target: 1,
     prepare: async () => warmPeer(await sameWork(cluster.first)),

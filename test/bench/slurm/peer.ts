@@ -10,9 +10,13 @@ export const PEER = 'SLURM_CONF=/etc/slurm-peer/slurm.conf'
 
 const FOLDER = '/etc/slurm-peer'
 
-/** Our prologs, epilog and accounting. The peer becomes a second cluster in our database. */
+/**
+ * Our prologs, epilog, private /tmp and accounting. The peer becomes a second cluster in our
+ * database.
+ */
 export async function sameWork(node: TestNode): Promise<string[]> {
-  const keys = 'TaskProlog|Prolog|Epilog|AccountingStorage(Type|Host)|JobAcctGather(Type|Frequency)'
+  const keys =
+    'TaskProlog|Prolog|PrologFlags|JobContainerType|Epilog|AccountingStorage(Type|Host)|JobAcctGather(Type|Frequency)'
   const lines = await node.read(`cd /etc/slurm; grep -hE '^(${keys})=' slurm.conf accounting.conf`)
   // The scripts name their files by the job's id.
   return [...lines.split('\n'), 'FirstJobId=50000000']
@@ -61,6 +65,9 @@ export async function startPeer(
       `rm -rf /var/lib/slurm/peer; mkdir -p ${FOLDER} /var/lib/slurm/peer; echo CgroupPlugin=disabled > ${FOLDER}/cgroup.conf`,
     )
     await put(node, settings, `${FOLDER}/slurm.conf`)
+    await node.read(
+      `sed 's|^BasePath=[^ ]*|BasePath=/var/lib/slurm/peer/private|' /etc/slurm/node-job_container.conf > ${FOLDER}/job_container.conf; mkdir /var/lib/slurm/peer/private`,
+    )
     await node.read(`chmod 644 ${FOLDER}/*`)
     if (at < 2) await node.read(`${run} --unit=peer-slurmctld --uid=slurm slurmctld -D`)
     await node.read(`${run} --unit=peer-slurmd slurmd -D`)
