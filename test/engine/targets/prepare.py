@@ -98,7 +98,7 @@ def unshared(node):
 
 
 def main(folder, *targets):
-    for path in (path for target in targets for path in Path(folder, target).rglob("*.yml")):
+    for path in (path for target in targets for path in Path(folder, target).rglob("*.y*ml")):
         relative = path.relative_to(folder)
         if path.is_symlink() or not path.is_file() or NOT_TASKS & set(relative.parts):
             continue

@@ -53,6 +53,14 @@ const APT_ARCHIVE = `cp -r /usr/lib/python3/dist-packages/apt* /usr/local/lib/py
   echo 'deb [trusted=yes] file:/archive ./' >/etc/apt/sources.list.d/archive.list
   apt-get update`
 
+/** The target expects package lists that are over 10 s old, as they are at Ansible's speed. */
+const APT_PAUSE = `sed -i '/^- name: .* Test update_cache 1 (check mode)/i - command: sleep 11' /targets/apt/tasks/apt.yml`
+
+const SETUPS: Readonly<Record<string, string>> = {
+  apt: `${APT_ARCHIVE}; ${APT_PAUSE}`,
+  dpkg_selections: APT_ARCHIVE,
+}
+
 /** Ansible's results, as JSON lines. They are cached, as they take ten times as long as ours. */
 export async function runByAnsible(source: Source, target: string): Promise<string> {
   const callback = contentOf(join(import.meta.dirname, 'results.py'))
@@ -89,7 +97,7 @@ function commandsOf(target: string, program: string): string[] {
 }
 
 function setupOf(target: string): string {
-  const own = target === 'apt' ? APT_ARCHIVE : WEB_TARGETS.includes(target) ? WEB_SERVER : ''
+  const own = SETUPS[target] ?? (WEB_TARGETS.includes(target) ? WEB_SERVER : '')
   return `mkdir /root/output; ${own}`
 }
 

@@ -38,6 +38,14 @@
   params: { url: "http://h/tool", dest: /srv/d/f, checksum: "sha256:http://h/SUMS" }
   state: { files: { /srv/d/f: { content: "new\n" } }, asks: [{ match: "h/SUMS", stdout: "0 1 16 65 c69c5bdf9c2862ac2572858048ad1b1993a5e76c 5866520f5268e478dfe13f147c8716f9 - af7a75136e951b79ab1881c4bd6b63a332a5f44cdb32d3de905675e3772f8d1d -\n\nHTTP/1.1 200 OK\n7aa7a5359173d05b63cfd682e3c38487f3cb4f7f1d60659fe59fab1505977D4C\n" }] }
   expect: { status: ok, result: { msg: file already exists } }
+- name: reads a list in BSD style from a file of the host
+  params: { url: "http://h/tool", dest: /srv/d/f, checksum: "sha256:file:///srv/d/SUMS" }
+  state: { files: { /srv/d/f: { content: "new\n" }, /srv/d/SUMS: { content: "SHA256 (other) = 00\nSHA256 (tool) = 7aa7a5359173d05b63cfd682e3c38487f3cb4f7f1d60659fe59fab1505977d4c\n" } }, asks: [] }
+  expect: { status: ok, result: { msg: file already exists } }
+- name: names a list that the host lacks
+  params: { url: "http://h/tool", dest: /srv/d/f, checksum: "sha256:file:///srv/d/SUMS" }
+  state: { files: { /srv/d/f: { content: "new\n" } }, asks: [] }
+  expect: { status: failed, message: /the checksum file .srv.d.SUMS does not exist/ }
 - name: misses the file in a list
   params: { url: "http://h/other", dest: /srv/d/f, checksum: "sha256:http://h/SUMS" }
   state: { files: { /srv/d/f: { content: "old\n" } }, asks: [{ match: "h/SUMS", stdout: "0 1 16 73 c69c5bdf9c2862ac2572858048ad1b1993a5e76c 5866520f5268e478dfe13f147c8716f9 - af7a75136e951b79ab1881c4bd6b63a332a5f44cdb32d3de905675e3772f8d1d -\n\nHTTP/1.1 200 OK\n7aa7a5359173d05b63cfd682e3c38487f3cb4f7f1d60659fe59fab1505977d4c  ./tool\n" }] }

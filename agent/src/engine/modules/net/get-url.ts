@@ -106,15 +106,14 @@ async function wantedDigest(params: Params, context: ModuleContext): Promise<Dig
   if (algorithm === undefined) {
     return { failure: `checksum must be ALGORITHM:DIGEST, with one of ${ALGORITHMS.join(', ')}` }
   }
-  if (!/^https?:/.test(value)) {
+  if (!/^(?:https?:|file:\/\/)/.test(value)) {
     const digest = value.replaceAll(/\W+/g, '').toLowerCase()
     if (/^[0-9a-f]+$/.test(digest)) return { algorithm, digest }
     return { failure: 'the digest in checksum must be hexadecimal' }
   }
-  const request = { ...requestOf({ ...params, url: value }), isTold: true }
-  const answer = await fetchFrom(context, request)
-  if (answer.status !== 200) return refusedOutcome(params, context, answer)
-  const digest = digestInList(answer.body.toString('utf8'), nameOf(params.url))
+  const list = await readList(value, params, context)
+  if (!Buffer.isBuffer(list)) return list
+  const digest = digestInList(list.toString('utf8'), nameOf(params.url))
   if (digest === undefined) {
     return {
       failure: `Unable to find a checksum for file '${nameOf(params.url)}' in '${shownUrl(value)}'`,
@@ -123,9 +122,28 @@ async function wantedDigest(params: Params, context: ModuleContext): Promise<Dig
   return { algorithm, digest }
 }
 
-/** A list has a digest and a name in each line; a digest alone is that of the file. */
+async function readList(
+  url: string,
+  params: Params,
+  context: ModuleContext,
+): Promise<Buffer | Outcome> {
+  if (url.startsWith('file://')) {
+    const file = url.slice('file://'.length)
+    const content = known(await context.host.read(file))
+    return content ?? { failure: `the checksum file ${file} does not exist` }
+  }
+  const answer = await fetchFrom(context, { ...requestOf({ ...params, url }), isTold: true })
+  return answer.status === 200 ? answer.body : refusedOutcome(params, context, answer)
+}
+
+/** A line is `DIGEST NAME` or `SHA256 (NAME) = DIGEST`; a digest alone is that of the file. */
 function digestInList(list: string, name: string): string | undefined {
-  const rows = linesOf(list).map((line) => line.trim().split(/\s+/))
+  const rows = linesOf(list).map((line) =>
+    line
+      .trim()
+      .replace(/^\w+ \((.*)\) = (\S+)$/, '$2 $1')
+      .split(/\s+/),
+  )
   if (rows.length === 1 && rows[0]?.length === 1) return rows[0][0]?.toLowerCase()
   const row = rows.find(([, file]) => file?.replace(/^[*.]?\/*/, '') === name)
   return row?.[0]?.replaceAll(/\W/g, '').toLowerCase()
