@@ -16,12 +16,10 @@ const NOTEBOOK = JSON.stringify({
   cells: [{ cell_type: 'code', source: '', metadata: {}, outputs: [], execution_count: null }],
 })
 
-async function useLauncher(lab: ServicesLab, page: Page): Promise<void> {
+async function useLauncher(lab: ServicesLab, page: Page, name: string): Promise<void> {
   await page.goto(`${BASE}/lab?reset`)
   await page.locator('#jp-top-bar', { hasText: `Notebook of ${USER}` }).waitFor()
   const first = page.locator('.jp-LauncherCard[data-category=Notebook]').first()
-  // An upgraded cluster has no `science`.
-  const name = (await lab.node.sh('cluster-os env show science')).exitCode ? 'demo' : 'science'
   assert.equal(await first.getAttribute('title'), name)
   await page.waitForFunction("document.querySelector('[title=demo] img')?.naturalWidth > 0")
   await page.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
@@ -34,7 +32,7 @@ async function useLauncher(lab: ServicesLab, page: Page): Promise<void> {
   assert.match(await lab.as(USER, 'cat first.log'), new RegExp(`^2\\.718.*envs/${name}`))
 }
 
-async function useHandout(page: Page): Promise<void> {
+async function useHandout(page: Page, name: string): Promise<void> {
   const pull = (repo: string, branch: string) => {
     const query = new URLSearchParams({ repo, branch, urlpath: 'lab/tree/first/a.ipynb' })
     return page.goto(`${BASE}/git-pull?${query.toString()}`)
@@ -44,7 +42,7 @@ async function useHandout(page: Page): Promise<void> {
   await pull(REPO, 'typo')
   await page.getByText(/^Error: The handout does not have the branch/).waitFor()
   await pull(REPO, 'main')
-  await page.getByText('demo | Idle').waitFor()
+  await page.getByText(`${name} | Idle`).waitFor()
   await runCell(page, '%pip install tomli-w')
   await page.getByText('you may need to restart the kernel').waitFor()
   assert.equal(await runCell(page, "import numpy, tomli_w; tomli_w.dumps({'a': 1})"), "'a = 1\\n'")
@@ -71,8 +69,10 @@ export function firstMinutesTests(test: Suite, lab: ServicesLab, password: strin
       await lab.as(USER, 'rm -rf first first.log .local/lib .local/share/code-server')
       const page = await logIn(browser, lab.hubUrl, USER, password)
       await startNotebook(page, 'Kubernetes', 'demo')
-      await useLauncher(lab, page)
-      await useHandout(page)
+      // The default kernel. An upgraded cluster has no `science`.
+      const name = (await lab.node.sh('cluster-os env show science')).exitCode ? 'demo' : 'science'
+      await useLauncher(lab, page, name)
+      await useHandout(page, name)
       await useEditor(page)
       await stopNotebook(page)
     }),
