@@ -202,6 +202,9 @@ function validation(path: string, content: DesiredFile['content'], validate: str
   return { script: trialScript(lines), doubt }
 }
 
+/** What the name of a backup adds to that of its file. */
+export const BACKUP_SUFFIX = /\.\d+\.\d{4}-\d\d-\d\d@\d\d:\d\d:\d\d~$/
+
 function backupLine(path: string): string {
   return (
     `b=${quoteWord(path)}.$$.$(date +%Y-%m-%d@%H:%M:%S)~; ` +

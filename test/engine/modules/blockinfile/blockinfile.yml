@@ -93,3 +93,11 @@
   given: [{ copy: { content: "a\n", dest: /etc/new } }]
   params: { path: /etc/new, block: x, marker: "#{mark}" }
   expect: { status: changed, after: { files: { /etc/new: { content: "a\n#BEGIN\nx\n#END\n" } } } }
+- name: keeps the lines between the block and a stray begin marker that ends the file
+  params: { path: /etc/f, block: x, marker: "#{mark}" }
+  state: { files: { /etc/f: { content: "#BEGIN\nx\n#END\na\n#BEGIN" } } }
+  expect: { status: ok }
+- name: keeps the lines between the block and a stray end marker that ends the file
+  params: { path: /etc/f, block: x, marker: "#{mark}" }
+  state: { files: { /etc/f: { content: "#BEGIN\nx\n#END\na\n#END" } } }
+  expect: { status: ok }

@@ -112,3 +112,7 @@
   params: { src: motd, dest: /etc/motd, checksum: abc }
   controller: { motd: hi }
   expect: { status: failed, message: /^the checksum of motd is/ }
+- name: leaves the owner of a backup that an earlier copy of the folder has made
+  params: { src: /srv/a/, dest: /srv/b/, remote_src: true, backup: true, owner: root }
+  state: { files: { /srv/a/x: { content: X }, /srv/b/x: { content: X }, "/srv/b/x.71.2026-01-02@03:04:05~": { content: old, owner: ada } } }
+  expect: { status: ok }

@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import type { Change } from '../../host/change.ts'
 import { CheckModeHost } from '../../host/check-mode-host.ts'
-import { makeLink, setAttributes } from '../../host/file-changes.ts'
+import { BACKUP_SUFFIX, makeLink, setAttributes } from '../../host/file-changes.ts'
 import type { FileState } from '../../host/host.ts'
 import {
   AttributeFailure,
@@ -119,7 +119,11 @@ export async function planHostTree(
   }
   if (before !== null && asksAttributes({ owner, group })) {
     const there = await entriesBelow(host, root, { levels: undefined, isFollowed: false })
-    const others = there.filter(({ path }) => !paths.has(posix.normalize(path)))
+    // A backup keeps the old file's owner.
+    const others = there.filter(
+      ({ path }) =>
+        ![path, path.replace(BACKUP_SUFFIX, '')].some((each) => paths.has(posix.normalize(each))),
+    )
     for (const { path } of others) await tree.set(path, { owner, group }, false)
   }
   await tree.close()

@@ -89,8 +89,10 @@ function edit(params: Params, before: string) {
   const inner = block.endsWith('\n') ? block : `${block}\n`
   const ours = isRemoval ? [] : [begin, ...linesOf(inner), end]
   const lines = linesOf(before)
-  const first = lines.findLastIndex(isLine(begin))
-  const last = lines.findLastIndex(isLine(end))
+  const first = lines.lastIndexOf(begin)
+  // A last line without a newline may still end a block that is open.
+  const endsOpenBlock = lines.lastIndexOf(end) < first && `${lines.at(-1)}\n` === end
+  const last = endsOpenBlock ? lines.length - 1 : lines.lastIndexOf(end)
   let at: number
   if (first < 0 || last < 0) at = placeOf(params, lines, before)
   else {
@@ -104,11 +106,6 @@ function edit(params: Params, before: string) {
     if (params.append_newline && !isBlank(lines[at])) ours.push('\n')
   }
   return { text: lines.toSpliced(at, 0, ...ours).join(''), isRemoval }
-}
-
-/** A last line without a newline may still be a mark. */
-function isLine(pattern: string): (line: string) => boolean {
-  return (line) => line === pattern || `${line}\n` === pattern
 }
 
 function isBlank(line: string | undefined): boolean {
