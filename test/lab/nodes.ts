@@ -234,6 +234,8 @@ async function printJournals(nodes: readonly TestNode[]): Promise<void> {
     const file = join(JOURNALS, `${container}.log`)
     await $({ nothrow: true })`docker exec ${container} journalctl --no-pager > ${file} 2>&1`
     const { stdout } = await $`tail -n ${JOURNAL_LINES} ${file}`
+    const podLogs = 'tail -v -n 300 /var/log/pods/*/*/*.log'
+    await $({ nothrow: true })`docker exec ${container} sh -c ${podLogs} >> ${file} 2>/dev/null`
     console.error(`== the end of the journal of ${name}, saved in ${file}\n${stdout.trimEnd()}`)
   }
 }

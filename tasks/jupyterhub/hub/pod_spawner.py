@@ -4,10 +4,11 @@ import asyncio
 import math
 import re
 import sys
+from contextlib import suppress
 from typing import Any
 
 import aiohttp
-from kubernetes_asyncio.client import ApiException
+from kubernetes_asyncio.client import ApiException, rest
 from kubespawner import KubeSpawner
 from kubespawner.clients import load_config, shared_client
 from reasons import of_pod
@@ -21,6 +22,24 @@ OPTIONAL = [
     "/run/cluster-os-hand-in",
     "/var/cache/cluster-os-users",
 ]
+
+CONNECT_S, ATTEMPTS = 3, 12
+
+
+class RetryingClient(rest.RESTClientObject):
+    """The API's Service leads to a dead server for up to 30 s. Each connection draws a server again."""
+
+    async def request(self, *args: Any, _request_timeout: float | None = None, **more: Any) -> Any:
+        more["_request_timeout"] = aiohttp.ClientTimeout(_request_timeout, sock_connect=CONNECT_S)
+        async with asyncio.timeout(_request_timeout):
+            for _ in range(ATTEMPTS - 1):
+                with suppress(aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError):
+                    return await super().request(*args, **more)
+            return await super().request(*args, **more)
+
+
+# KubeSpawner makes its own clients.
+rest.RESTClientObject = RetryingClient
 
 
 def pod_environment(options: dict[str, Any]) -> dict[str, str]:

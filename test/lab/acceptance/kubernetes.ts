@@ -1,7 +1,14 @@
 // Kubernetes beside SLURM.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
+import { podNodes } from '../kubernetes.ts'
 import type { ServicesLab } from './lab.ts'
+
+const REFUSE_EVERY_SECOND = `table ip dead { chain output { type filter hook output priority 0;
+  ip daddr 10.43.0.1 tcp flags syn numgen inc mod 2 == 0 reject with tcp reset; }; }`
+/** Each event loop makes a new connection. */
+const COUNT_NODES = `import asyncio, pod_spawner
+print({len(asyncio.run(pod_spawner.pod_nodes())) for _ in range(6)})`
 
 export function kubernetesTests(test: Suite, lab: ServicesLab): void {
   test('three Kubernetes servers are Ready', async () => {
@@ -19,5 +26,18 @@ export function kubernetesTests(test: Suite, lab: ServicesLab): void {
     assert.equal(cpus + slurm('CPUEfctv'), slurm('CPUTot'))
     const totalKib = Number(await node.read("awk '/^MemTotal/ { print $2 }' /proc/meminfo"))
     assert.ok(kib > 2 ** 20 && kib + slurm('RealMemory') * 1024 <= totalKib, `${offered} ${shown}`)
+  })
+
+  test('the hub reaches the API while its Service still leads to a dead server', async () => {
+    const [name] = await podNodes(lab.node, 'app=hub')
+    const node = lab.nodes.find((each) => each.name === name) ?? assert.fail(name)
+    const nft = 'nsenter --net --target $(pgrep -of /config/keeper[.]py) nft'
+    await node.read(`${nft} '${REFUSE_EVERY_SECOND}'`)
+    try {
+      const inHub = 'kubectl -n jupyter exec deployment/hub -- python -B -c'
+      assert.equal(await node.read(`${inHub} '${COUNT_NODES}'`), '{3}')
+    } finally {
+      await node.read(`${nft} delete table ip dead`)
+    }
   })
 }
