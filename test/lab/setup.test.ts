@@ -114,7 +114,7 @@ test('it checks the machines while it asks, and keeps the answers at Ctrl-C', as
   const fix = (): Promise<string> => two.read('rm /etc/apt/sources.list.d/cd.list').then(() => '\r')
   const replies: Reply[] = [
     reply('Name of the cluster', 'room'),
-    reply('ssh or stick', 'ssh'),
+    reply('ssh, stick or live', 'ssh'),
     reply('Machines', `root@${one.ipv4} ops@${two.ipv4}, owner@${three.ipv4}`),
     reply('Trust them', 'yes'),
     ...LOGIN,

@@ -43,7 +43,7 @@ test.after(async () => {
 test('it is interrupted, then writes the stick, and a machine installs from it', async () => {
   const answers = [
     reply('Name of the cluster', 'room'),
-    reply('ssh or stick', 'stick'),
+    reply('ssh, stick or live', 'stick'),
     reply('Node image'),
     reply('Device of the stick', 'stick'),
     reply('wired or wifi'),
