@@ -35,6 +35,17 @@ test.before(async () => {
 
 test.after(() => cluster.started.remove())
 
+test('a file that a full disk has left without its gfid link is healed', async () => {
+  const file = 'public/unlinked'
+  const brick = await brickOf(three)
+  await four.read(`touch /shared/${file}`)
+  await three.read(`find ${brick}/.glusterfs -samefile ${brick}/${file} -delete`)
+  await four.read(`echo kept | dd of=/shared/${file} conv=fsync,notrunc`)
+  await untilStatus(cluster, /still copying/)
+  await untilSafe(cluster, one, two, three)
+  assert.equal(await three.read(`cat ${brick}/${file}`), 'kept')
+})
+
 test('a server is lost and the only spare is too small: writes go on, and status says what is needed', async () => {
   await cluster.kill(three)
   const warning = 'no node has room for a copy of /shared: it needs [56][0-9] MiB'

@@ -4,7 +4,9 @@ import os
 import time
 
 import decide
+import gfid_links
 import gluster
+from cluster_os.background import Background
 from cluster_os.view import Values
 from heal_progress import HealProgress
 from node import NodeState
@@ -26,6 +28,8 @@ class Protection:
         self.partner = Partner()
         self._homes = HomeSizes()
         self._whole_at = time.time()
+        self._stall = gfid_links.Stall()
+        self._relinking = Background[None]()
 
     def values(self, view: View, state: NodeState, health: gluster.Health | None) -> Values:
         volume, self.space = state.volume, Space()
@@ -55,7 +59,12 @@ class Protection:
             warnings += self._copy_warnings(view, state, health)
         if state.is_actor:
             warnings += self.sizes.warnings(view, volume)
+        pending = health.pending if health and not volume.filling else 0
+        is_stalled = self._stall.update(pending, time.monotonic())
+        if is_stalled or any(view.report(each).stalled for each in volume.servers):
+            self._relinking.run_if_due(lambda: gfid_links.repair(brick), gfid_links.STALL_S)
         return {
+            **({"stalled": True} if is_stalled else {}),
             **({"holds": list(holds)} if (holds := self.heal.holds.result) else {}),
             "sent_to": self.partner.sent_to,
             "full": self.space.is_full,

@@ -65,6 +65,8 @@ class Report:
     holds: Size | None = None
     # The server to which it has sent the missed names: partner.py. Earlier releases send none.
     sent_to: tuple[str, ...] | None = None
+    # From the actor: the heal makes no progress. See gfid_links.py.
+    stalled: bool = False
 
 
 @dataclass(frozen=True)
@@ -170,6 +172,7 @@ def report_of(value: object, own: str) -> Report | None:
         size_of(value.get("need")),
         size_of(value.get("holds")),
         addresses_of(value["sent_to"], own) if "sent_to" in value else None,
+        value.get("stalled") is True,
     )
 
 
