@@ -246,7 +246,7 @@ export class Reconciler {
     this.services.changed()
     if (statements.some(({ kind }) => kind === 'revocation')) {
       // The list first, or a play under way could restore the tunnel.
-      this.#mesh.look()
+      this.#mesh.revoked()
       this.#revokedTunnels.look()
     }
     this.#clearWatches()
@@ -269,12 +269,12 @@ export class Reconciler {
     this.services.changed()
   }
 
-  /** Reports that this node has drifted from a role; false if no coordinator was reached. */
+  /** Reports that this node has drifted from a role; false if it must be reported again. */
   async drifted(role: string): Promise<boolean> {
+    // Repair the mesh locally: without tunnels, no coordinator can reach this node.
+    if (role === MESH && !this.#mesh.drifted()) return false
     const work = this.#works().find((each) => each.role === role)
     if (work !== undefined) this.services.work.receipts.of(role).mark('drift')
-    // Repair the mesh locally: without tunnels, no coordinator can reach this node.
-    if (role === MESH) this.#mesh.drifted()
     // A role with `scope: node` is also repaired while it has no coordinator.
     if (work !== undefined && hasReceipts(work) && (work.scope !== 'node' || role === MESH))
       return true

@@ -54,7 +54,7 @@ function bench(isGood = (_kind: string) => true, known: readonly string[] = []) 
   const revoke = (id: string): void => {
     revoked.add(id)
     members.delete(id)
-    mesh.look()
+    mesh.revoked()
   }
   /** The units that a change starts. */
   const after = async (action: () => unknown): Promise<string[]> => {
@@ -87,6 +87,15 @@ test('new settings, drift and a failure of the program each start the play', asy
   assert.deepEqual(await after(() => change('b', {})), ['members', ...PLAY])
   assert.match(logged.join(), /cannot apply the members/)
   assert.deepEqual(await after(() => change('c', {})), ['members'])
+})
+
+test('the removed tunnel of a revoked node is no drift, but drift that lasts is', async () => {
+  const { change, revoke, after, pass, mesh } = bench()
+  await after(() => change('a', {}))
+  revoke('a')
+  assert.deepEqual(await after(() => assert.equal(mesh.drifted(), false)), ['members'])
+  await pass(15_000)
+  assert.deepEqual(await after(() => assert.equal(mesh.drifted(), true)), PLAY)
 })
 
 test('the program runs neither before a play has succeeded nor without its list', async () => {

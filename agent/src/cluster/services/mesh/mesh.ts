@@ -51,6 +51,8 @@ export interface MeshPort {
 const DEBOUNCE_MS = 500
 /** A run that failed, as no package archive could be reached for instance, is tried again. */
 const RETRY_MS = 60_000
+/** A revoked node's tunnel is removed before the files that list it change, which looks like drift. */
+const AFTER_REVOCATION_MS = 10_000
 
 /** A member not seen this long after startup counts as gone, so the mesh is checked again then. */
 export const DISCOVERY_MS = 10_000
@@ -69,6 +71,7 @@ export class Mesh {
   #list: string | undefined
   /** Counts the lists. A play may have applied one that was soon replaced by the one before. */
   #lists = 0
+  #revokedMs = Number.NEGATIVE_INFINITY
 
   constructor(port: MeshPort) {
     this.#port = port
@@ -102,9 +105,18 @@ export class Mesh {
     this.#loop.lookIfChanged()
   }
 
-  drifted(): void {
+  /** Call in place of `look` before a revoked node's tunnel is removed (drop-revoked.ts). */
+  revoked(): void {
+    this.#revokedMs = this.#port.clock.now()
+    this.look()
+  }
+
+  /** False if the report is refused. The watcher repeats it if the drift lasts. */
+  drifted(): boolean {
+    if (this.#port.clock.now() - this.#revokedMs < AFTER_REVOCATION_MS) return false
     this.#played = undefined
     this.#loop.again()
+    return true
   }
 
   close(): void {
