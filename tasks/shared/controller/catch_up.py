@@ -14,7 +14,7 @@ from pathlib import Path
 import gluster
 from cluster_os.system import Failure, read_text
 from gfapi import Client, Handle
-from heal_queue import INDEX
+from heal_queue import INDEX, gfid_path
 from system import NAME, read_settings
 
 # By folder: the names that were made or deleted while a server was away.
@@ -52,7 +52,7 @@ def marked(brick: Path, other_id: str, part: slice) -> dict[str, Path]:
     """By gfid, and parents first: this brick's entries of which the other has missed that part."""
     found = {}
     for gfid in os.listdir(brick / INDEX):
-        path = brick / ".glusterfs" / gfid[:2] / gfid[2:4] / gfid
+        path = gfid_path(brick, gfid)
         with suppress(OSError):
             # That of a folder is a link. A user's link has a second name.
             about = path.lstat()

@@ -10,6 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os.system import run
+from heal_queue import gfid_path
 from system import MOUNT
 
 HEALER_LOG = Path("/var/log/glusterfs/glustershd.log")
@@ -37,7 +38,7 @@ class MergedFolders:
             self._gfids |= {found[1].decode() for line in log if (found := MERGE.search(line))}
             self._offset = log.tell()
         top = Path(brick).resolve()
-        paths = {e: (top / ".glusterfs" / e[:2] / e[2:4] / e).resolve() for e in self._gfids}
+        paths = {gfid: gfid_path(top, gfid).resolve() for gfid in self._gfids}
         self._gfids = {gfid for gfid, path in paths.items() if is_damaged(path)}
         return [MOUNT / e.relative_to(top) for e in {top, *paths.values()} if is_damaged(e)]
 

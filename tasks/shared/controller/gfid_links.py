@@ -8,11 +8,11 @@ import os
 import stat
 import time
 from contextlib import suppress
-from pathlib import Path
 from uuid import UUID
 
 import gluster
 from cluster_os.system import log
+from heal_queue import gfid_path
 
 GFID = "trusted.gfid"
 # The healer looks once a minute.
@@ -53,8 +53,7 @@ def restore(brick: str, changed_before: float) -> int:
 
 def link(brick: str, folder: int, name: str) -> None:
     value = os.getxattr(f"/proc/self/fd/{folder}/{name}", GFID, follow_symlinks=False)
-    gfid = str(UUID(bytes=value))
-    target = Path(brick, ".glusterfs", gfid[:2], gfid[2:4], gfid)
+    target = gfid_path(brick, str(UUID(bytes=value)))
     for parent in (target.parent.parent, target.parent):
         parent.mkdir(0o700, exist_ok=True)
     os.link(name, target, src_dir_fd=folder, follow_symlinks=False)

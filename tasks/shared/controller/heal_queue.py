@@ -20,6 +20,11 @@ SCANNED = STATE / "scanned-v1.json"
 RETRY_S = 30
 
 
+def gfid_path(brick: str | Path, gfid: str) -> Path:
+    """The link by which GlusterFS finds a file or folder."""
+    return Path(brick, ".glusterfs", gfid[:2], gfid[2:4], gfid)
+
+
 def count(brick: str, max_read: int | None = None) -> int:
     with suppress(OSError), os.scandir(Path(brick, INDEX)) as entries:
         return sum(not each.name.startswith("xattrop-") for each in islice(entries, max_read))
