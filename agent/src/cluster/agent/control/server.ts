@@ -76,7 +76,7 @@ export interface ControlPort {
     /** The removal playbook of a role that is switched off. */
     removal(role: string): Work | undefined
   }
-  /** Reports that this node has drifted from a role; false if no coordinator was reached. */
+  /** Reports that this node has drifted from a role; false if it must be reported again. */
   drifted(role: string): Promise<boolean>
   /** Hands a role that this node coordinates to another node. Returns the reason if it cannot. */
   move(role: string, to: string): string | undefined
@@ -210,7 +210,7 @@ async function answerRole(
     case 'drifted':
       return (await port.drifted(role))
         ? { told: true }
-        : { error: 'it has no coordinator that answers' }
+        : { error: 'the report was not accepted; send it again later' }
     case 'move':
       return unless(port.move(role, request.to), { moved: true })
     case 'progress':
