@@ -5,6 +5,7 @@ import { labSuite } from '../harness.ts'
 import { Cluster } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { asUser, brickOf, untilSafe, untilStatus } from './shared.ts'
+import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/shared-two-of-three', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 
@@ -89,6 +90,24 @@ test('a folder in which both servers have missed names waits for the third', asy
   await untilStatus(cluster, /some files cannot be opened until the third server is back/)
   await one.read(`test ! -e ${await brickOf(one)}/public/work/kept/b`)
   await cluster.restart(three)
+  await untilSafe(cluster, one, two, three)
+  for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
+})
+
+// As in a new or upgraded volume, until the controller could set that option.
+test('a renamed folder can be opened though GlusterFS keeps no index of changed names', async () => {
+  await untilThere(one, "gluster volume info | grep 'granular-entry-heal: en'")
+  await one.read('gluster --mode=script volume heal shared granular-entry-heal disable')
+  await change('mkdir -p first/deep; echo day >first/deep/a; echo day >dropped')
+  await switchOff(one)
+  await change('mv first second; rm dropped; echo evening >private; chmod 600 private')
+  await switchOff(two)
+  await cluster.restart(one)
+  await cluster.ready('shared', ({ notes = [] }) =>
+    notes.some(({ reason }) => reason.includes('2 of 3 copies up (node2 down)')),
+  )
+  for (const node of [one, three]) await assertSame(node)
+  await cluster.restart(two)
   await untilSafe(cluster, one, two, three)
   for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
 })

@@ -17,8 +17,6 @@ from gfapi import Client, Handle
 from heal_queue import INDEX, gfid_path
 from system import NAME, read_settings
 
-# By folder: the names that were made or deleted while a server was away.
-CHANGED_NAMES = ".glusterfs/indices/entry-changes"
 LOG = Path(f"/var/log/glusterfs/{NAME}-catch-up.log")
 STANZA = re.compile(r"(?ms)^volume (\S+)\n(.*?)^end-volume")
 # Any other heal would clear marks and index entries that the third server needs.
@@ -90,15 +88,18 @@ class CatchUp:
         while due := self.due(done):
             # A renamed folder can get its new name only after it has lost the old one.
             for gfid, folder in due.items():
-                self.repair(gfid, self.changed_names(gfid) - names_in(folder))
+                self.repair(gfid, folder, only_deleted=True)
             count = len(done)
             for gfid, folder in due.items():
-                if self.repair(gfid, self.changed_names(gfid) | names_in(folder)):
+                if self.repair(gfid, folder):
                     done.add(gfid)
             if len(done) == count:
-                raise Failure(self.error)
+                break
+        # Also after a failure, which would otherwise keep users from all repaired files.
         for gfid, path in marked(self.brick, self.other_id, ATTRIBUTES).items():
             self.copy_owner(gfid, path)
+        if due:
+            raise Failure(self.error)
         return len(self.disputed)
 
     def copy_owner(self, gfid: str, path: Path) -> None:
@@ -115,14 +116,22 @@ class CatchUp:
         folders = marked(self.brick, self.other_id, NAMES)
         return {k: v for k, v in folders.items() if k not in done}
 
-    def changed_names(self, gfid: str) -> set[str]:
-        return names_in(self.brick / CHANGED_NAMES / gfid)
-
-    def repair(self, gfid: str, names: set[str]) -> bool:
-        """Whether nothing is left to do in that folder."""
-        if not names:
-            return True
+    def names_on_other(self, gfid: str) -> set[str]:
+        """Empty if it lacks that folder."""
         try:
+            with self.other.open(gfid) as folder:
+                return self.other.names(folder)
+        except OSError as error:
+            if error.errno not in FINAL:
+                raise
+        return set()
+
+    def repair(self, gfid: str, path: Path, only_deleted: bool = False) -> bool:
+        """Whether nothing is left to do in that folder."""
+        try:
+            own, others = names_in(path), self.names_on_other(gfid)
+            if not (names := others - own if only_deleted else others | own):
+                return True
             if self.is_disputed(gfid, NAMES):
                 self.disputed.add(gfid)
                 return True

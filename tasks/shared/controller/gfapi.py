@@ -15,6 +15,8 @@ LOG_WARNINGS = 5
 BUFFER_BYTES = 512
 # GFAPI_SET_ATTR_MODE, _UID and _GID.
 MODE_AND_OWNER = 0x7
+# Of d_name in Linux's struct dirent64.
+NAME_OFFSET = 19
 
 
 class Client:
@@ -46,6 +48,21 @@ class Client:
             "glfs_h_lookupat", self._fs, folder, os.fsencode(name), self._buffer, 0
         )
         self._library.glfs_h_close(found)
+
+    def names(self, folder: Handle) -> set[str]:
+        listing = self._pointer("glfs_h_opendir", self._fs, folder)
+        read = self._library.glfs_readdir
+        read.restype = Handle
+        found = set()
+        try:
+            while entry := read(listing):
+                found.add(os.fsdecode(ctypes.string_at(entry + NAME_OFFSET)))
+            # The library sets it to 0 at the end of the list.
+            if ctypes.get_errno():
+                raise last_error("glfs_readdir")
+        finally:
+            self._library.glfs_closedir(listing)
+        return found - {".", ".."}
 
     def attribute(self, folder: Handle, name: str) -> bytes:
         room = self._buffer, ctypes.c_size_t(BUFFER_BYTES)
