@@ -112,4 +112,19 @@ test('a renamed folder can be opened though GlusterFS keeps no index of changed 
   for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
 })
 
+test('a file that a server was creating when it was killed can be opened and deleted', async () => {
+  const folder = 'public/interrupted'
+  await one.read(`mkdir /shared/${folder}`)
+  // What the kill leaves: a name and a gfid on one brick, with no link and no mark.
+  const file = `${await brickOf(three)}/${folder}/file`
+  await three.read(`touch ${file}; setfattr -n trusted.gfid -v 0x${'4a'.repeat(16)} ${file}`)
+  await cluster.kill(three)
+  await cluster.restart(three)
+  await untilSafe(cluster, one, two, three)
+  // The fault shows only if the mount learns the name from a listing.
+  await untilThere(three, `ls -l /shared/${folder} >/run/listing && grep ' file$' /run/listing`)
+  await three.read(`cat /shared/${folder}/file && rm -r /shared/${folder}`)
+  await untilSafe(cluster, one, two, three)
+})
+
 test.run()

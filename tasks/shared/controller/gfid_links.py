@@ -1,9 +1,13 @@
 """Repairs the files of a brick that have no hard link under .glusterfs.
 
-If the disk fills while GlusterFS 11.1 creates a file, the name stays but the link named by its gfid
-is missing (posix_handle_hard). The healer finds files by that link, so it retries this one forever.
-Only the other bricks have it in their index, so the actor reports when the heal has stalled."""
+If the disk fills or the brick stops while GlusterFS 11.1 creates a file, the name stays but the link
+named by its gfid is missing (posix_handle_hard). Every heal finds files by that link.
 
+If the other bricks have the file, their healers retry it forever, and the actor reports that the heal
+has stalled. If they lack it, it is in no index, and users can neither open nor delete it. So a brick
+is also scanned after each start."""
+
+import math
 import os
 import stat
 import time
@@ -11,6 +15,7 @@ from contextlib import suppress
 from uuid import UUID
 
 import gluster
+from cluster_os.background import Background
 from cluster_os.system import log
 from heal_queue import gfid_path
 
@@ -63,3 +68,18 @@ def repair(brick: str) -> None:
     if count := restore(brick, time.time() - MIN_AGE_S):
         log(f"restored the gfid links of files that could not be healed: {count}")
         gluster.heal()
+
+
+class Relinker:
+    """Runs `repair` once for each process of the brick, and repeatedly while a heal has stalled."""
+
+    def __init__(self) -> None:
+        self._scans = Background[None]()
+        self._pid, self._since = "", 0.0
+
+    def update(self, brick: str, pid: str, is_stalled: bool, now: float) -> None:
+        if pid != self._pid:
+            self._pid, self._since = pid, now
+        # Until then, what the last process has left is too young to be repaired.
+        if pid and now - self._since > MIN_AGE_S:
+            self._scans.run_if_due(lambda: repair(brick), STALL_S if is_stalled else math.inf, pid)

@@ -153,11 +153,17 @@ def has_files(brick: str) -> bool:
     return False
 
 
+def brick_pid() -> str:
+    """Empty if the brick is not running."""
+    for path in Path("/run/gluster/vols", NAME).glob("*.pid"):
+        pid = read_text(path).strip()
+        if pid.isdigit() and read_text(Path("/proc", pid, "comm")) == "glusterfsd\n":
+            return pid
+    return ""
+
+
 def is_brick_running() -> bool:
-    pids = [read_text(path).strip() for path in Path("/run/gluster/vols", NAME).glob("*.pid")]
-    return any(
-        pid.isdigit() and read_text(Path("/proc", pid, "comm")) == "glusterfsd\n" for pid in pids
-    )
+    return bool(brick_pid())
 
 
 def new_brick(view: View) -> str:

@@ -6,7 +6,6 @@ import time
 import decide
 import gfid_links
 import gluster
-from cluster_os.background import Background
 from cluster_os.view import Values
 from heal_progress import HealProgress
 from node import NodeState
@@ -29,7 +28,7 @@ class Protection:
         self._homes = HomeSizes()
         self._whole_at = time.time()
         self._stall = gfid_links.Stall()
-        self._relinking = Background[None]()
+        self._relinker = gfid_links.Relinker()
 
     def values(self, view: View, state: NodeState, health: gluster.Health | None) -> Values:
         volume, self.space = state.volume, Space()
@@ -61,8 +60,8 @@ class Protection:
             warnings += self.sizes.warnings(view, volume)
         pending = health.pending if health and not volume.filling else 0
         is_stalled = self._stall.update(pending, time.monotonic())
-        if is_stalled or any(view.report(each).stalled for each in volume.servers):
-            self._relinking.run_if_due(lambda: gfid_links.repair(brick), gfid_links.STALL_S)
+        is_any_stalled = is_stalled or any(view.report(each).stalled for each in volume.servers)
+        self._relinker.update(brick, gluster.brick_pid(), is_any_stalled, time.monotonic())
         return {
             **({"stalled": True} if is_stalled else {}),
             **({"holds": list(holds)} if (holds := self.heal.holds.result) else {}),

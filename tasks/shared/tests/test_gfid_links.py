@@ -31,3 +31,14 @@ def test_a_heal_has_stalled_after_a_minute_without_a_new_low():
     counts = [0, 0, 0, 9, 5, 2, 4, 2, 3, 1, 0, 0, 0]
     stalled = [at for at, count in enumerate(counts) if stall.update(count, 30.0 * at)]
     assert stalled == [7, 8]
+
+
+def test_a_brick_is_scanned_once_after_each_start_when_its_files_are_old_enough(monkeypatch):
+    scans = []
+    monkeypatch.setattr("gfid_links.repair", scans.append)
+    relinker = gfid_links.Relinker()
+    for at, pid in enumerate(["7", "7", "7", "7", "", "", "", "9", "9", "9", "9"]):
+        relinker.update(f"at {at}", pid, False, 20.0 * at)
+        if thread := relinker._scans._thread:
+            thread.join()
+    assert scans == ["at 2", "at 9"]
