@@ -364,6 +364,8 @@ test("the holder of the address is killed: the hub's URL works, and a pod has it
       return (await asUser('demo', read, node)).stdout.match(/^writer-/gm)?.length === count
     })
   await untilLines(1)
+  // A command can run in the pod before the kubelet has reported it as running.
+  await until('the pod is reported', async () => (await podNodes(node, 'app=writer')).length > 0)
   assert.deepEqual(await podNodes(node, 'app=writer'), [holder.name])
   await cluster.kill(holder)
   await untilLines(2)
