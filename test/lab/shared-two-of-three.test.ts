@@ -47,6 +47,20 @@ async function switchOff(node: TestNode): Promise<void> {
   await untilStatus(cluster, /copies up .*down/)
 }
 
+/** Node 1 returns after node 2 has gone. */
+async function morningWithoutTwo(): Promise<void> {
+  await switchOff(two)
+  await cluster.restart(one)
+  await cluster.ready('shared', ({ notes = [] }) =>
+    notes.some(({ reason }) => reason.includes('2 of 3 copies up (node2 down)')),
+  )
+}
+
+async function assertThreeSameCopies(): Promise<void> {
+  await untilSafe(cluster, one, two, three)
+  for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
+}
+
 test.before(async () => {
   cluster = await Cluster.start(3, 'users,shared')
   ;[one, two, three] = nodesAt(cluster.started, 1, 2, 3) as [TestNode, TestNode, TestNode]
@@ -59,11 +73,7 @@ test('what one server has missed can be read and changed while another is away',
   await change(DAY)
   await switchOff(one)
   await change(EVENING)
-  await switchOff(two)
-  await cluster.restart(one)
-  await cluster.ready('shared', ({ notes = [] }) =>
-    notes.some(({ reason }) => reason.includes('2 of 3 copies up (node2 down)')),
-  )
+  await morningWithoutTwo()
   for (const node of [one, three]) await assertSame(node)
   await change(MORNING)
   for (const node of [one, three]) await assertSame(node)
@@ -90,8 +100,7 @@ test('a folder in which both servers have missed names waits for the third', asy
   await untilStatus(cluster, /some files cannot be opened until the third server is back/)
   await one.read(`test ! -e ${await brickOf(one)}/public/work/kept/b`)
   await cluster.restart(three)
-  await untilSafe(cluster, one, two, three)
-  for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
+  await assertThreeSameCopies()
 })
 
 // As in a new or upgraded volume, until the controller could set that option.
@@ -101,15 +110,10 @@ test('a renamed folder can be opened though GlusterFS keeps no index of changed 
   await change('mkdir -p first/deep; echo day >first/deep/a; echo day >dropped')
   await switchOff(one)
   await change('mv first second; rm dropped; echo evening >private; chmod 600 private')
-  await switchOff(two)
-  await cluster.restart(one)
-  await cluster.ready('shared', ({ notes = [] }) =>
-    notes.some(({ reason }) => reason.includes('2 of 3 copies up (node2 down)')),
-  )
+  await morningWithoutTwo()
   for (const node of [one, three]) await assertSame(node)
   await cluster.restart(two)
-  await untilSafe(cluster, one, two, three)
-  for (const node of [one, two, three]) await assertSame(node, `${await brickOf(node)}/public/work`)
+  await assertThreeSameCopies()
 })
 
 test('a file that a server was creating when it was killed can be opened and deleted', async () => {
