@@ -1,4 +1,4 @@
-# Keeps the operating system going without an operator: docs/operate/updates.md. The controller
+# Keeps the operating system going without an operator: docs/operate/system-updates.md. The controller
 # installs the updates. Variables: vars.yml.
 - name: System
   hosts: all
