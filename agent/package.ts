@@ -3,6 +3,7 @@
 // are sorted, and compression is deterministic.
 //
 //   node agent/package.ts [amd64|arm64] [FOLDER]
+import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import {
   chmodSync,
@@ -23,6 +24,7 @@ import { renderHelp } from './help.ts'
 import { componentIn, licenceTexts, readComponents } from './licences.ts'
 import { DIGEST } from './src/cli/common/installed-program.ts'
 import { PROGRAMS } from './src/cli/common/program-digest.ts'
+import { previousRelease, releaseOf } from './src/cluster/node/release.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 const PARTS = join(ROOT, 'agent/package')
@@ -181,13 +183,15 @@ function putLicences(): void {
 
 function putControl(): void {
   const control = readFileSync(join(PARTS, 'control'), 'utf8')
-    .replace('@VERSION@', manifest.version)
+    // dpkg sorts 1.2.0~dev before 1.2.0, but 1.2.0-dev after it.
+    .replace('@VERSION@', manifest.version.replace('-', '~'))
     .replaceAll('@ARCHITECTURE@', architecture)
     .replace('@SIZE@', String(installedKibibytes()))
   mkdirSync(join(stage, 'DEBIAN'))
   writeFileSync(join(stage, 'DEBIAN/control'), control)
   for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
     put(join(PARTS, script), `DEBIAN/${script}`, 0o755)
+  putReleases(join(stage, 'DEBIAN/preinst'))
   const sums = filesUnder(stage)
     .filter((path) => !path.startsWith('DEBIAN/'))
     .map((path) => {
@@ -200,6 +204,14 @@ function putControl(): void {
   writeFileSync(join(stage, 'DEBIAN/conffiles'), `/${NEEDRESTART}\n`)
   for (const name of ['control', 'md5sums', 'conffiles'])
     chmodSync(join(stage, 'DEBIAN', name), 0o644)
+}
+
+function putReleases(script: string): void {
+  const release = releaseOf(manifest.version) ?? ''
+  const previous = previousRelease(release)
+  assert.ok(previous, `previousRelease must name the release before ${release}`)
+  const text = readFileSync(script, 'utf8')
+  writeFileSync(script, text.replace('@RELEASE@', release).replace('@PREVIOUS@', previous))
 }
 
 /** As Debian counts it, and not as this machine's file system does. */

@@ -4,9 +4,11 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { programDigest } from '../../agent/src/cli/common/program-digest.ts'
+import { releaseOf } from '../../agent/src/cluster/node/release.ts'
 import { ensurePackage, installAgent, nodesWithout, Operator, putSeed } from '../../lab/agents.ts'
 import { ROOT } from '../../lab/site.ts'
 import { $ } from '../../tooling/command.ts'
+import { VERSION } from '../../tooling/step.ts'
 import type { Suite } from '../harness.ts'
 import { membersOn, untilAllList } from './agents.ts'
 import { nodesAt, type Started, startNodes, type TestNode } from './nodes.ts'
@@ -14,7 +16,7 @@ import { until, untilThere } from './wait.ts'
 
 const DEB = '/root/cluster-os.deb'
 const NEWER = '/root/cluster-os-newer.deb'
-const NEWER_VERSION = '999.1'
+const NEWER_VERSION = `${releaseOf(VERSION)}.999`
 const SETTINGS = '/etc/cluster-os/agent.yml'
 const UNITS = ['cluster-os.path', 'cluster-os.service']
 
@@ -119,7 +121,7 @@ function testUpgrading(test: Suite): void {
     assert.equal(await failedUnits(node()), '')
   })
 
-  test('a downgrade is asked for, and keeps the node as an upgrade does', async () => {
+  test('an earlier patch is asked for, and keeps the node as an upgrade does', async () => {
     assert.notEqual((await node().sh(aptCommand(`install ${DEB}`))).exitCode, 0)
     await apt(node(), `install --allow-downgrades ${DEB}`)
     assert.notEqual(await versionOn(node()), NEWER_VERSION)

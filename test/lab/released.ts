@@ -8,6 +8,10 @@ import { $ } from '../../tooling/command.ts'
 import { ensureBuilderPrograms } from '../../tooling/pack.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
+/** The commits of 1.1 and 1.0. */
+export const LAST_RELEASE = 'c7f7fdbb'
+export const BEFORE_LAST_RELEASE = '1ce03684'
+
 export interface Release {
   /** Its source. */
   readonly folder: string
@@ -78,9 +82,14 @@ export class OperatorHome {
     return this.done(checkout, ...words, '--password-file', 'password')
   }
 
+  /** The flags that reach the cluster through this node. Later commands remember them. */
+  via(node: TestNode): string[] {
+    const options = `-i ${this.#lab.privateKey} -o UserKnownHostsFile=${this.#lab.knownHosts}`
+    return ['--via', `root@${node.ipv4}`, '--via-options', options]
+  }
+
   /** Reaches the cluster through this node from now on. Gives the status. */
   contact(checkout: string, node: TestNode): Promise<string> {
-    const options = `-i ${this.#lab.privateKey} -o UserKnownHostsFile=${this.#lab.knownHosts}`
-    return this.done(checkout, 'status', '--via', `root@${node.ipv4}`, '--via-options', options)
+    return this.done(checkout, 'status', ...this.via(node))
   }
 }

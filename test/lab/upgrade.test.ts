@@ -1,94 +1,129 @@
-// A cluster of the first release, made with that release's own command, is upgraded from outside.
+// Goal: which packages `upgrade` and dpkg accept, and how a node that missed two releases comes back.
+// Method: two nodes without services. The second has the release before the last.
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Status } from '../../agent/src/cluster/agent/control/server.ts'
-import { ensurePackage, installAgent } from '../../lab/agents.ts'
+import { ensurePackage, installAgent, nodesWithout } from '../../lab/agents.ts'
+import { awaitPings } from '../../lab/pings.ts'
 import { ROOT } from '../../lab/site.ts'
 import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
-import { membersOn, put } from './agents.ts'
+import { DEADLINE_MS, membersOn } from './agents.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
-import { OperatorHome, releasedCheckout } from './released.ts'
+import { BEFORE_LAST_RELEASE, LAST_RELEASE, OperatorHome, releasedCheckout } from './released.ts'
 import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/upgrade', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
-const FIRST_RELEASE = '309f40c'
-const SIGNED = ['--password-file', 'password']
+const INSTALLED = `dpkg-query -Wf '\${Version} \${db:Status-Status} ' cluster-os; dpkg --verify cluster-os
+  cluster-os version --digest; systemctl show -P MainPID cluster-os`
 
 let started: Started
-let first: TestNode
+let current: TestNode
+let behind: TestNode
 let operator: OperatorHome
-let home: string
 let deb: string
+let lastDeb: string
+let identities: string[]
 
-const onAll = (script: string): Promise<string[]> =>
-  Promise.all(started.nodes.map((node) => node.read(script)))
+const installed = (): Promise<string[]> =>
+  Promise.all(started.nodes.map((node) => node.read(INSTALLED)))
 
-const identities = async (): Promise<string[]> =>
-  (await membersOn(first)).map((each) => `${each.id} ${each.overlayIpv4} ${each.overlayIpv6}`)
+const identitiesNow = async (): Promise<string[]> =>
+  (await membersOn(current)).map((each) => `${each.id} ${each.overlayIpv4} ${each.overlayIpv6}`)
+
+/** Runs an upgrade that has to fail, and to leave both nodes as they are. Gives its errors. */
+async function failing(code: number, ...words: readonly string[]): Promise<string> {
+  const before = await installed()
+  const ran = await operator.call(ROOT, 'upgrade', ...words, '--password-file', 'password')
+  assert.equal(ran.exitCode, code, ran.stderr)
+  assert.deepEqual(await installed(), before)
+  return ran.stderr
+}
+
+/** A copy of this checkout's package in which one control file is changed. */
+async function changed(file: string, edit: (text: string) => string): Promise<string> {
+  const tree = join(operator.folder, file)
+  await $`dpkg-deb -R ${deb} ${tree}`
+  const path = join(tree, 'DEBIAN', file)
+  writeFileSync(path, edit(readFileSync(path, 'utf8')))
+  await $`dpkg-deb --root-owner-group -Znone --build ${tree} ${tree}.deb`
+  return `${tree}.deb`
+}
 
 test.before(async () => {
   deb = await ensurePackage()
-  started = await startNodes(3)
-  first = started.nodes[0] as TestNode
+  lastDeb = (await releasedCheckout(LAST_RELEASE)).deb
+  const old = await releasedCheckout(BEFORE_LAST_RELEASE)
+  started = await startNodes(2)
+  ;[current, behind] = started.nodes as [TestNode, TestNode]
   operator = new OperatorHome(started.lab)
-  home = operator.folder
-  const { folder: old, deb: oldDeb } = await releasedCheckout(FIRST_RELEASE)
-  await operator.done(old, 'cluster', 'init', ...SIGNED)
-  await operator.done(old, 'seed', 'create', '-o', 'seed.yml', ...SIGNED)
-  const seed = readFileSync(join(home, 'seed.yml'), 'utf8')
-  await Promise.all(started.nodes.map((node) => installAgent(node.container, oldDeb, seed, true)))
-  mkdirSync(join(home, 'site'))
-  writeFileSync(join(home, 'site/role.yml'), 'name: site\nversion: 1.0.0\n')
-  const task = '{ copy: { content: kept, dest: /etc/site, mode: "0644" } }'
-  writeFileSync(join(home, 'site/site.yml'), `- { hosts: all, tasks: [${task}] }\n`)
-  await operator.done(old, 'bundle', 'build', 'site', '-o', 'site.bundle')
-  const [digest] =
-    /[0-9a-f]{64}/.exec(await operator.done(old, 'bundle', 'sign', 'site.bundle', ...SIGNED)) ?? []
-  writeFileSync(join(home, 'c.yml'), `roles:\n  site:\n    bundle: ${digest}\n`)
-  await operator.done(old, 'config', 'apply', 'c.yml', '--replaces', '0', ...SIGNED)
-  await put(first, readFileSync(join(home, 'site.bundle')), '/root/site.bundle')
-  await put(first, readFileSync(join(home, '.cluster-os/cluster/config/1.yml')), '/root/1.yml')
-  const apply = 'cluster-os bundle push /root/site.bundle && cluster-os config apply /root/1.yml'
-  await untilThere(first, apply)
-  for (const node of started.nodes) await untilThere(node, 'test -e /etc/site')
-  assert.match(await operator.contact(ROOT, first), /3 of 3 nodes up/)
+  await operator.signed(old.folder, 'cluster', 'init', '--services', 'none')
+  await operator.signed(old.folder, 'seed', 'create', '-o', 'seed.yml')
+  const seed = readFileSync(join(operator.folder, 'seed.yml'), 'utf8')
+  await installAgent(current.container, deb, seed, true)
+  await installAgent(behind.container, old.deb, seed, true)
+  await awaitPings(started.nodes, DEADLINE_MS)
+  await untilThere(current, 'cluster-os status | grep "node2: too old for release"')
+  await operator.call(ROOT, 'status', ...operator.via(current))
+  identities = await identitiesNow()
 })
 
 test.after(() => started.remove())
 
-test('a package that cannot be installed stops the upgrade at the first node', async () => {
-  const [tree, broken] = [join(home, 'broken'), join(home, 'broken.deb')]
-  await $`dpkg-deb -R ${deb} ${tree}`
-  writeFileSync(join(tree, 'DEBIAN/preinst'), '#!/bin/sh\necho refused >&2; exit 1\n')
-  await $`dpkg-deb --root-owner-group -Znone --build ${tree} ${broken}`
-  const before = await onAll('cluster-os version --digest')
-  const { exitCode, stderr } = await operator.call(ROOT, 'upgrade', broken, ...SIGNED)
-  assert.equal(exitCode, 2, stderr)
-  assert.match(stderr, /not touched: node\d, node\d\n[^]*the installation failed:[^]*refused/)
-  assert.deepEqual(await onAll('cluster-os version --digest'), before)
+test('upgrade refuses a node that has missed a release, and touches no node', async () => {
+  for (const check of [['--check'], []]) {
+    const said = await failing(1, deb, ...check)
+    assert.match(said, /node2: too old for release[^]*install \d+\.\d+ there first/)
+  }
+  for (const node of started.nodes) await node.read('test ! -e /var/log/cluster-os-upgrade.log')
 })
 
-test('the nodes keep identities, addresses and the site role, and gain no service', async () => {
-  const before = await identities()
-  const said = await operator.done(ROOT, 'upgrade', deb, ...SIGNED)
-  assert.equal(said.match(/: upgraded and ready$/gm)?.length, 3, said)
-  const digest = (await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ./usr/lib/cluster-os/digest`)
-    .stdout
-  assert.deepEqual(new Set(await onAll('cluster-os version --digest')), new Set([digest.trim()]))
-  assert.deepEqual(await identities(), before)
-  const { services = [] } = JSON.parse(await operator.done(ROOT, 'status', '--json')) as Status
-  const roles = services.map(({ role, ready }) => `${role} ${ready}`)
-  assert.deepEqual(roles, ['mesh 3', 'site 3'])
-  await first.read('rm /etc/site')
-  await untilThere(first, 'grep -qx kept /etc/site')
+test('the package itself refuses that node, which stays as it is', async () => {
+  const before = await installed()
+  await $`docker cp ${deb} ${behind.container}:/root/new.deb`
+  const { exitCode, stderr } = await behind.sh('dpkg -i /root/new.deb')
+  assert.equal(exitCode, 1)
+  assert.match(stderr, /is too old for release \S+: install \d+\.\d+ first/)
+  assert.deepEqual(await installed(), before)
 })
 
-test('a second upgrade finds nothing to do', async () => {
-  const said = await operator.done(ROOT, 'upgrade', deb, ...SIGNED)
-  assert.equal(said.match(/: has this package already$/gm)?.length, 3, said)
+test("the last release's package goes to that node alone", async () => {
+  const [before] = await installed()
+  const said = await operator.signed(ROOT, 'upgrade', lastDeb)
+  assert.match(said, /^order: node2\n[^]*^node2: upgraded and ready\n.*upgrade again/m)
+  assert.equal((await installed())[0], before)
+  assert.deepEqual(await nodesWithout(lastDeb, [behind]), [])
+})
+
+test('a package that cannot be installed stops the upgrade at the first node that needs it', async () => {
+  const broken = await changed('preinst', () => '#!/bin/sh\necho refused >&2; exit 1\n')
+  assert.match(
+    await failing(2, broken),
+    /not touched: [^]*node2: the installation failed:[^]*refused/,
+  )
+})
+
+test('going back after that is refused', async () => {
+  assert.match(await failing(1, lastDeb), /node1: cannot go back to release/)
+})
+
+test('the upgrade is finished, and the nodes keep their identities and addresses', async () => {
+  const said = await operator.signed(ROOT, 'upgrade', deb)
+  assert.match(said, /^node1: has this package already$/m)
+  assert.match(said, /^node2: upgraded and ready$/m)
+  assert.deepEqual(await nodesWithout(deb, started.nodes), [])
+  assert.deepEqual(await identitiesNow(), identities)
+  await untilThere(behind, 'cluster-os status | grep ^healthy')
+})
+
+test('the package itself does not replace a later release', async () => {
+  const later = await changed('control', (text) => text.replace(/^Version: .*/m, 'Version: 99.1.0'))
+  await $`docker cp ${later} ${behind.container}:/root/later.deb`
+  await behind.read('dpkg -i /root/later.deb')
+  const { exitCode, stderr } = await behind.sh('dpkg -i /root/new.deb')
+  assert.equal(exitCode, 1)
+  assert.match(stderr, /99\.1\.0 cannot go back to release/)
 })
 
 test.run()

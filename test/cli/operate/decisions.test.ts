@@ -5,6 +5,7 @@ import { summaryLines } from '../../../agent/src/cli/history/summary.ts'
 import { healthOf } from '../../../agent/src/cli/node/health.ts'
 import { progressLine } from '../../../agent/src/cli/node/services.ts'
 import { upgradeOrder, whyNotReady } from '../../../agent/src/cli/operate/upgrade.ts'
+import { upgradePath } from '../../../agent/src/cli/operate/upgrade-path.ts'
 import { nextLogins, parseLogin } from '../../../agent/src/cli/remote/logins.ts'
 import type { Status } from '../../../agent/src/cluster/agent/control/server.ts'
 import type { MemberView } from '../../../agent/src/cluster/node/member-view.ts'
@@ -116,20 +117,45 @@ test('an upgraded node is ready when its agent is new and its services are ready
 const health = (services: ServiceStatus[], ...members: MemberView[]) =>
   healthOf({ stage: 'serve', warnings: [], services } as unknown as Status, members)
 
-test('different packages are reported by code, and by their digests where the agent sends none', () => {
-  for (const [code, agentDigest, fix] of [
-    [{ code: 'other-package' }, 'new', 'cluster-os upgrade'],
-    [{}, 'new', 'cluster-os upgrade'],
-    [{}, 'old', undefined],
-  ] as const) {
-    const web = service({ pending: [{ node: 'b', reason: 'any words', ...code }] })
-    const { problems } = health(
-      [web],
-      member('a', { agentDigest: 'old' }),
-      member('b', { agentDigest }),
-    )
-    assert.equal(problems[0]?.fix, fix)
-  }
+test('status asks for an upgrade, and first for the release that a node has missed', () => {
+  const web = service({ pending: [{ node: 'b', reason: 'any words', code: 'other-package' }] })
+  const beside = (details: NonNullable<MemberView['details']>) =>
+    health([web], member('a', { details: { release: '1.2' } }), member('b', { details })).problems
+  assert.equal(beside({ maxRoles: 31 })[0]?.fix, 'cluster-os upgrade')
+  assert.deepEqual(beside({}), [
+    {
+      what: 'b: too old for release 1.2, so no role is applied',
+      fix: 'cluster-os upgrade cluster-os_1.1.0_amd64.deb, and then: cluster-os upgrade',
+    },
+  ])
+})
+
+/** Nodes a, b and so on, with these releases. */
+function pathTo(wanted: string, ...releases: (string | undefined)[]) {
+  const installed = releases.map((release, at) => ({ member: member('abc'.charAt(at)), release }))
+  const { nodes, isCatchingUp } = upgradePath(installed, wanted)
+  return [nodes.map(({ id }) => id).join(''), isCatchingUp]
+}
+
+test('a package goes to nodes of its own release and of the one before', () => {
+  assert.deepEqual(pathTo('1.2', '1.1', '1.2', undefined), ['abc', false])
+  assert.deepEqual(pathTo('1.10', '1.9', '1.10'), ['ab', false])
+})
+
+test('one older node stops the whole upgrade, which names the release to install first', () => {
+  assert.throws(() => pathTo('1.2', '1.1', '1.0', '0.1'), {
+    message: /^b, c: too old for release 1.2/,
+    hint: 'install 1.1 there first: cluster-os upgrade cluster-os_1.1.0_amd64.deb',
+  })
+  assert.throws(() => pathTo('1.3', '1.1'), { hint: /^install 1.2 first, with that release's/ })
+})
+
+test("an earlier release's package goes only to nodes that are behind it, and takes none back", () => {
+  assert.deepEqual(pathTo('1.1', '1.2', '1.0', '1.1'), ['b', true])
+  assert.throws(() => pathTo('1.1', '1.2', '1.1'), {
+    message: /^a: cannot go back to release 1.1/,
+    hint: /finish the upgrade with any package of 1.2/,
+  })
 })
 
 test('status names each problem with its fix, and a full disk as a full disk', () => {

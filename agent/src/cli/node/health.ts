@@ -3,8 +3,9 @@
 
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { TOO_FEW } from '../../cluster/agent/control/too-few.ts'
-import { isPresent, isUpgrading, type MemberView } from '../../cluster/node/member-view.ts'
-import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
+import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { compareReleases, neededFirst, releaseIn } from '../../cluster/node/release.ts'
+import type { ServiceStatus } from '../../cluster/rollout/summary.ts'
 import { DID_NOT_WAKE } from '../../cluster/sleep/sleepers.ts'
 import { firstNames } from '../../shared/text/first-names.ts'
 
@@ -35,18 +36,34 @@ export function healthOf(status: Status, members: readonly MemberView[]): Health
     ...services.filter((each) => !isExplained(each)).flatMap(roleProblems),
     ...risks.filter((each) => !tooFew.includes(each)),
   ].map(({ what, fix }) => ({ what, fix }))
-  // During an upgrade, the agent that answers may be too old to send codes.
-  const isOtherPackage = ({ code }: NodeReason): boolean =>
-    code === undefined ? isUpgrading(members) : code === 'other-package'
-  if (services.some(({ pending }) => pending.some(isOtherPackage))) {
-    problems.push({
-      what: 'the nodes have different packages, so no role is applied',
-      fix: 'cluster-os upgrade',
-    })
-  }
+  problems.push(...packageProblems(members, services))
   if (problems.length > 0 || warnings.length > 0) return { health: 'degraded', problems }
   const isBusy = status.stage !== 'serve' || services.some(({ health }) => health === 'converging')
   return { health: isBusy ? 'converging' : 'healthy', problems }
+}
+
+function packageProblems(
+  members: readonly MemberView[],
+  services: readonly ServiceStatus[],
+): Problem[] {
+  const present = members.filter(isPresent)
+  const releases = present.flatMap(({ details }) => releaseIn(details) ?? [])
+  const newest = releases.toSorted(compareReleases).at(-1) ?? ''
+  const needed = ({ details }: MemberView) => neededFirst(releaseIn(details) ?? newest, newest)
+  const first = present.map(needed).find((release) => release !== undefined)
+  if (first !== undefined) {
+    const names = listed(present.filter((member) => needed(member) === first).map(memberName))
+    return [
+      {
+        what: `${names}: too old for release ${newest}, so no role is applied`,
+        fix: `cluster-os upgrade cluster-os_${first}.0_amd64.deb, and then: cluster-os upgrade`,
+      },
+    ]
+  }
+  if (!services.some(({ pending }) => pending.some(({ code }) => code === 'other-package')))
+    return []
+  const what = 'the nodes have different packages, so no role is applied'
+  return [{ what, fix: 'cluster-os upgrade' }]
 }
 
 const has =

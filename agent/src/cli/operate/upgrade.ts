@@ -4,6 +4,7 @@
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { releaseIn, releaseOf } from '../../cluster/node/release.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { quoteWord } from '../../engine/connection/quote.ts'
 import { escapeLine, escapeText } from '../../engine/output/escape.ts'
@@ -17,6 +18,7 @@ import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
 import { NodePackages } from './node-package.ts'
+import { type Installed, upgradePath } from './upgrade-path.ts'
 import { wake } from './wake.ts'
 
 const DEB = '/var/cache/cluster-os-upgrade.deb'
@@ -26,11 +28,12 @@ const SCRIPT_MS = 120_000
 const POLL_MS = 1000
 
 /** Prints `same` where the package is installed. Builds of one version differ in their files. */
-const COMPARE = `[ "$(dpkg-deb -f ${DEB} Package)" = cluster-os ] ||
-  { rm ${DEB}; echo 'the file is not a package of cluster-os' >&2; exit 1; }
-if dpkg-deb -I ${DEB} md5sums | cmp -s - /var/lib/dpkg/info/cluster-os.md5sums &&
+const COMPARE = `if dpkg-deb -I ${DEB} md5sums | cmp -s - /var/lib/dpkg/info/cluster-os.md5sums &&
   [ "$(dpkg-query -Wf '\${db:Status-Status}' cluster-os)" = installed ]; then rm ${DEB}; echo same; fi`
 
+const ASK_VERSION = `dpkg-query -Wf '\${Version}' cluster-os`
+
+/** Another build of the same release may have a lower version. */
 const APT = `apt-get -qy -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold --no-remove --no-install-recommends --reinstall --allow-downgrades install ${DEB}`
 const INSTALL = `export DEBIAN_FRONTEND=noninteractive
 { ${APT} -s >/dev/null 2>&1 || apt-get -q update; ${APT}; } >${LOG} 2>&1
@@ -60,19 +63,22 @@ export async function upgradeCommand(
   const waiting = { ...flags, wait: true, timeout: flags.timeout ?? '10m' }
   const limitMs = waitLimitMs(waiting)
   const packages = new NodePackages(files, context)
+  const release = await packages.release()
   // With the old package, a node that woke later would stop all rounds.
   const asleep = (await askMembers(flags, context)).filter(({ state }) => state === 'asleep')
   if (flags.check !== true) await wake(asleep, WAKE_MS, waiting, context)
   else if (asleep.length > 0)
     context.write(`would wake ${escapeLine(asleep.map(memberName).join(', '))}\n`)
   const members = await askMembers(flags, context)
-  const order = upgradeOrder(members, await askOnce<Status>({ ask: 'status' }, flags, context))
+  const present = upgradeOrder(members, await askOnce<Status>({ ask: 'status' }, flags, context))
+  const keys = flags.check === true ? undefined : operatorFolder(flags, context)
+  const secret = keys && (await operatorHand(keys, keys.cluster(), flags, context)).secret
+  const installed = await releasesOn(present, secret, flags, context)
+  const { nodes: order, isCatchingUp } = upgradePath(installed, release)
   const down = members.filter(({ state }) => state === 'dead').map(memberName)
   context.write(`order: ${escapeLine(order.map(memberName).join(', '))}\n`)
   if (down.length > 0) context.write(`down, and skipped: ${escapeLine(down.join(', '))}\n`)
-  if (flags.check === true) return 0
-  const keys = operatorFolder(flags, context)
-  const { secret } = await operatorHand(keys, keys.cluster(), flags, context)
+  if (secret === undefined) return 0
   await withPrivateFolder(async (folder) => {
     const packageFor = (architecture: string) => packages.fileFor(architecture, folder)
     for (const [at, member] of order.entries()) {
@@ -86,10 +92,34 @@ export async function upgradeCommand(
       )
     }
   }, 'disk')
+  if (isCatchingUp) {
+    context.write(`these nodes have ${release} now; upgrade again, with the next release\n`)
+    return 0
+  }
   const code = await awaitConverged(waiting, context)
   if (code === 0) context.write('every node that is up has the package, and is ready\n')
   if (down.length > 0) context.writeError('run it again when the other nodes are back\n')
   return code === 0 && down.length > 0 ? 4 : code
+}
+
+/** Asks dpkg where a node publishes no release. That needs the operator's `secret`. */
+async function releasesOn(
+  members: readonly MemberView[],
+  secret: Uint8Array | undefined,
+  flags: OperatingFlags,
+  context: CommandContext,
+): Promise<Installed[]> {
+  const installed: Installed[] = []
+  for (const member of members) {
+    const version =
+      secret === undefined || member.details?.release !== undefined
+        ? releaseIn(member.details)
+        : await withMemberShell(member, { secret, flags }, context, (shell) =>
+            shell.read(ASK_VERSION, SCRIPT_MS),
+          )
+    installed.push({ member, release: releaseOf(version ?? '') })
+  }
+  return installed
 }
 
 /** Members that are up: first those without an office, then coordinators, then leaders of services. */
@@ -127,7 +157,7 @@ async function upgradeNode(member: MemberView, upgrading: Upgrading): Promise<vo
   const [code, ...log] = outcome.trimEnd().split('\n')
   if (code !== '0') {
     throw new ClusterError('HOST_STATE', `${name}: the installation failed:\n${log.join('\n')}`, {
-      hint: `the whole log is ${LOG} on that node; fix the cause and run this again`,
+      hint: `the whole log is ${LOG} on that node; fix the cause and run this again, as there is no going back to an earlier release`,
     })
   }
   await until(untilMs, name, context, async () => {

@@ -1,13 +1,9 @@
 // cluster-os version: what this is, to the byte.
+import { VERSION } from '../../cluster/node/release.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { programDigest } from '../common/program-digest.ts'
 
-/** Filled in by the build; a checkout says so. */
-declare const CLUSTER_OS_VERSION: string | undefined
-
-export function versionText(): string {
-  return typeof CLUSTER_OS_VERSION === 'string' ? CLUSTER_OS_VERSION : 'checkout'
-}
+export const versionText = (): string => VERSION ?? 'checkout'
 
 export function versionCommand(
   flags: { digest?: boolean },

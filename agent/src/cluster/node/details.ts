@@ -6,6 +6,7 @@ import { MAX_ROLES } from '../protocol/election.ts'
 import { type Health, MAX_DETAILS_BYTES } from '../protocol/record.ts'
 import { MAX_ENTRIES } from './parse-details.ts'
 import type { Published } from './published.ts'
+import { releaseOf, VERSION } from './release.ts'
 
 export interface Measured {
   readonly loadPerCore: number
@@ -99,6 +100,7 @@ function spelled(machine: Machine, most: number): Buffer {
       maintenance: machine.maintenance || undefined,
       wifi: machine.wifi || undefined,
       battery: machine.battery || undefined,
+      release: releaseOf(VERSION ?? ''),
       maxRoles: MAX_ROLES,
     }),
   )

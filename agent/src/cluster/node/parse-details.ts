@@ -13,6 +13,7 @@ import type {
   Turn,
   Warning,
 } from './published.ts'
+import { releaseOf } from './release.ts'
 
 export interface Details {
   readonly cpu?: {
@@ -33,7 +34,9 @@ export interface Details {
   /** It has no wired link. */
   readonly wifi?: boolean
   readonly battery?: boolean
-  /** How many roles its release supports. Earlier releases, which support 15, omit it. */
+  /** Such as `1.2`. Read it with `releaseIn`. */
+  readonly release?: string
+  /** Without it, agents and commands of 1.1 take the node for one that supports only 15 roles. */
   readonly maxRoles?: number
 }
 
@@ -221,6 +224,7 @@ const DETAILS = fields<Details>({
   maintenance: flag,
   wifi: flag,
   battery: flag,
+  release: (value) => releaseOf(text(value) ?? ''),
   maxRoles: count,
 })
 
