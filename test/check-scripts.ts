@@ -7,6 +7,7 @@ import { ensurePrograms } from '../tooling/programs.ts'
 import { ensurePythonTools } from './python-tools.ts'
 
 const FOLDERS = [
+  'conftest.py',
   'tasks',
   'examples',
   'images',
@@ -26,21 +27,16 @@ const startsWith = (file: string, pattern: RegExp): boolean =>
   pattern.test(readFileSync(join(ROOT, file), 'utf8'))
 const python = files.filter((file) => file.endsWith('.py') || startsWith(file, /^#!.*python/))
 const shell = files.filter((file) => file.endsWith('.sh') || startsWith(file, /^#!.*sh\b/))
-const source = python.filter((file) => !/^(?:examples\/(?!etcd)|test\/)|\/tests\//.test(file))
+const source = python.filter(
+  (file) => !/^(?:examples\/(?!etcd)|test\/|conftest)|\/tests\//.test(file),
+)
 /** Each service by itself: their modules have the same names, and none may import another. */
 const byService = Map.groupBy(source, (file) => file.split('/', 2).join('/'))
 
-const RUFF = ['--no-cache', '--line-length=100', '--target-version=py310']
-const MYPY = [
-  '--strict',
-  '--scripts-are-modules',
-  '--config-file=test/mypy.ini',
-  '--cache-dir=.cache/mypy',
-]
 const COMMANDS = [
-  [join(TOOLS, 'bin/ruff'), 'format', '--check', ...RUFF, ...python],
-  [join(TOOLS, 'bin/ruff'), 'check', '--select=E4,E7,E9,F,B,I,UP', ...RUFF, ...python],
-  ...[...byService.values()].map((own) => ['/usr/bin/python3', '-m', 'mypy', ...MYPY, ...own]),
+  [join(TOOLS, 'bin/ruff'), 'format', '--check', ...python],
+  [join(TOOLS, 'bin/ruff'), 'check', ...python],
+  ...[...byService.values()].map((own) => ['/usr/bin/python3', '-m', 'mypy', ...own]),
   // A file that is sourced has no first line to name its shell.
   ['shellcheck', '--external-sources', '--severity=warning', '--exclude=SC2148', ...shell],
 ]

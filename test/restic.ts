@@ -17,3 +17,5 @@ export async function ensureRestic(): Promise<string> {
   })
   return join(folder, 'bin')
 }
+
+if (import.meta.main) console.log(await ensureRestic())

@@ -14,6 +14,7 @@ import {
   prepareLabs,
   runLabs,
   smallLabs,
+  UNIT_FOLDERS,
   UNIT_LIMIT_SECONDS,
 } from './runner/parts.ts'
 import { inLanes, runFile } from './runner/run-file.ts'
@@ -41,7 +42,7 @@ async function runParts(): Promise<Part[]> {
     ]
   }
   const isLab = values.lab || positionals.some((path) => /(?:^|\/)test\/lab(?:\/|$)/.test(path))
-  const paths = positionals.length > 0 ? positionals : ['test']
+  const paths = positionals.length > 0 ? positionals : UNIT_FOLDERS
   const files = paths.flatMap((path) => testFiles(resolve(path)))
   const limitSeconds = Number(values.limit ?? (isLab ? LAB_LIMIT_SECONDS : UNIT_LIMIT_SECONDS))
   const options = { name: values.name, limitSeconds, showsTests: isLab }

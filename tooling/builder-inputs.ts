@@ -9,7 +9,7 @@ const TASKS = join(ROOT, 'tasks')
 
 /** The builder's files that no Python module imports. */
 const BUILDER_FILES = [
-  'lib/launch.sh',
+  'lib/launch',
   'environments/cluster-os-env',
   'environments/controller/__main__.py',
   'environments/requirements.txt',
@@ -27,7 +27,7 @@ export function builderDigest(tasks = TASKS): string {
 export function programDigest(role: string, program: string, tasks = TASKS): string {
   const path = join(tasks, role, program)
   const beside = filesIn(dirname(path)).map((name) => join(dirname(path), name))
-  const names = readFileSync(path, 'utf8').match(/(?<=m controller\.)\w+/g) ?? []
+  const names = readFileSync(path, 'utf8').match(/(?<=\/controller\/)\w+(?=\.py)/g) ?? []
   const modules = names.map((name) => `${role}/controller/${name}.py`)
   return keyOf(contentsOf([...beside, ...imported(modules, tasks)], tasks))
 }

@@ -13,7 +13,7 @@
 
     - name: Delete the hub and the notebooks
       command:
-        argv: ["{{ playbook_dir }}/deploy.py", remove]
+        argv: ["{{ playbook_dir }}/run", remove]
         removes: /var/lib/cluster-os-jupyterhub/settings.json
 
     - name: Remove its files

@@ -4,7 +4,7 @@ receipts: true
 opt_in: true
 remove: remove.yml
 after: [environments]
-controller: controller.py
+controller: run
 
 commands:
   course:

@@ -9,11 +9,12 @@ from types import ModuleType
 request = json.load(sys.stdin)
 for name, source in request["modules"]:
     sys.modules[name] = ModuleType(name)
+    sys.modules[name].__package__ = name.rpartition(".")[0]
     exec(compile(source, name, "exec"), sys.modules[name].__dict__)  # noqa: S102
 
 os.umask(0o022)
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
-sync, users, settings = sys.modules["sync"], request["users"], request["settings"]
+sync, users, settings = sys.modules["controller.sync"], request["users"], request["settings"]
 if sys.argv[1] == "predict":
     changes, clashes = sync.predict(users, settings)
     sys.stdout.writelines(f"{line}\n" for line in changes)

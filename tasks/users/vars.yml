@@ -18,10 +18,11 @@ users_login_programs: >-
 users_request:
   modules:
     - [cluster_os.system, "{{ lookup('file', '../lib/cluster_os/system.py') }}"]
-    - [survey, "{{ lookup('file', 'controller/survey.py') }}"]
-    - [changes, "{{ lookup('file', 'controller/changes.py') }}"]
-    - [access, "{{ lookup('file', 'controller/access.py') }}"]
-    - [batch, "{{ lookup('file', 'controller/batch.py') }}"]
-    - [sync, "{{ lookup('file', 'controller/sync.py') }}"]
+    - [controller, ""]
+    - [controller.survey, "{{ lookup('file', 'controller/survey.py') }}"]
+    - [controller.changes, "{{ lookup('file', 'controller/changes.py') }}"]
+    - [controller.access, "{{ lookup('file', 'controller/access.py') }}"]
+    - [controller.batch, "{{ lookup('file', 'controller/batch.py') }}"]
+    - [controller.sync, "{{ lookup('file', 'controller/sync.py') }}"]
   users: "{{ cluster_os_users | default([]) }}"
   settings: "{{ users_settings }}"

@@ -67,7 +67,8 @@ test("the builder's digest covers its modules, launchers and tools, and not the 
     ...modules.map((name) => `environments/controller/${name}.py`),
     'environments/requirements.txt',
     'environments/pip-requirements.txt',
-    'lib/launch.sh',
+    'lib/launch',
+    'lib/cluster_os/launch.py',
     'lib/cluster_os/system.py',
   ]
   const others = ['environments/controller/service.py', 'lib/cluster_os/kubernetes.py']

@@ -24,8 +24,8 @@ const ROLE = join(ROOT, 'tasks/shared')
 const FLAGS = readFileSync(join(ROLE, 'vars.yml'), 'utf8').match(/(?<=^ {2}- )--.*/gm) ?? []
 const VOLUME = `set -ef; glusterd; useradd demo
 gluster --mode=script volume create v replica 3 node1:/srv/1 node1:/srv/2 node1:/srv/3 force
-gluster volume set v $(cd /root/shared/controller; PYTHONPATH=/root/lib python3 -c \\
-  'from gluster import OPTIONS; print(*(word for pair in OPTIONS.items() for word in pair))')
+gluster volume set v $(cd /root/shared; PYTHONPATH=/root/lib python3 -c \\
+  'from controller.gluster import OPTIONS; print(*(word for pair in OPTIONS.items() for word in pair))')
 gluster volume start v`
 const GCC = `gcc -g -O1 -shared -fPIC -pthread -Wall -Wextra -Wconversion -Wshadow -Werror \\
   -fsanitize=address,undefined -fno-sanitize-recover=all /root/shared/native/*.c`

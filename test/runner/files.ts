@@ -6,10 +6,13 @@ import { join } from 'node:path'
 const SEPARATE = ['fixtures', 'node_modules', 'lab', 'release', 'vm']
 const CAMPAIGN_SUITE = /^const test = \w+\('[^']+', \{[^}]*\bcampaign: true/m
 
+/** A role's folder of Python tests runs as one file. */
+export const isPython = (path: string): boolean => /\/tests$|\.py$/.test(path)
+
 /** Outside a campaign, a folder's campaign suites are left out, as loading one takes a second. */
 export function testFiles(path: string): string[] {
   if (!existsSync(path)) throw new Error(`no test file or folder ${path}`)
-  if (statSync(path).isFile()) return [path]
+  if (statSync(path).isFile() || isPython(path)) return [path]
   const entries = readdirSync(path, { withFileTypes: true })
   return entries
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -14,7 +14,8 @@ export const UNIT_LIMIT_SECONDS = 900
 export const LAB_LIMIT_SECONDS = 4200
 /** It starves any lab beside it, so it runs alone. */
 export const ALL_SERVICES = join(ROOT, 'test/lab/all-services.test.ts')
-const SLOWEST_UNITS = ['cluster/services/pytest', 'plain/local', 'engine/playbook/oracle']
+export const UNIT_FOLDERS = ['tasks', 'test']
+const SLOWEST_UNITS = ['plain/local', 'engine/playbook/oracle']
 
 export async function part(name: string, run: () => Promise<Outcome[]>): Promise<Part> {
   console.log(`== ${name}`)
@@ -44,7 +45,9 @@ export const smallLabs = (): string[] =>
 /** The unit tests. The slowest files start first, so that no lane is idle at the end. */
 export function unitTests(): Promise<Outcome[]> {
   const first = SLOWEST_UNITS.map((name) => join(ROOT, `test/${name}.test.ts`))
-  const files = [...new Set([...first, ...testFiles(join(ROOT, 'test'))])]
+  const files = [
+    ...new Set([...first, ...UNIT_FOLDERS.flatMap((each) => testFiles(join(ROOT, each)))]),
+  ]
   // `make check` runs that one.
   const others = files.filter((file) => file !== join(ROOT, 'test/tidy.test.ts'))
   return inLanes(others, UNIT_LANES, (file) => runFile(file, { limitSeconds: UNIT_LIMIT_SECONDS }))

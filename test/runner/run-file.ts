@@ -6,6 +6,7 @@ import { constants, tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { ROOT } from '../../tooling/paths.ts'
 import type { Report } from '../harness.ts'
+import { isPython } from './files.ts'
 import { duration, type Outcome, type TestTime } from './summary.ts'
 
 /** Halves the start time of a test file and of each program that it runs from source. */
@@ -114,8 +115,8 @@ function judge(events: Report[], end: ProcessEnd): Omit<Outcome, 'file' | 'ms'> 
     if (event.event === 'start') open = event.name
     if (event.event === 'filtered') filtered += event.count
     if (event.event === 'skip') skipped.push(`${event.suite}: ${event.name} (${event.reason})`)
+    if (event.event === 'skip' || event.event === 'end') open = undefined
     if (event.event !== 'end') continue
-    open = undefined
     times.push({ name: event.name, ms: event.ms })
     if (event.error === undefined) passed++
     else failed.push(`${event.name}\n${event.error}`)
@@ -136,7 +137,7 @@ function runProcess(
 ): Promise<ProcessEnd> {
   const { promise, resolve: settle } = Promise.withResolvers<ProcessEnd>()
   // A group of its own, so that what a test started ends with it.
-  const child = spawn(process.execPath, [YOUNG_HEAP, file], {
+  const child = spawn(process.execPath, [isPython(file) ? 'test/pytest.ts' : YOUNG_HEAP, file], {
     cwd: ROOT,
     env: { ...process.env, FORCE_COLOR: '0', NODE_COMPILE_CACHE: COMPILE_CACHE, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],

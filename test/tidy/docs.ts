@@ -87,7 +87,7 @@ export function failureTests(files: readonly SourceFile[]): Finding[] {
   const paths = new Set(files.map(({ path }) => path))
   return (page?.text ?? '').split('\n').flatMap((text, index) => {
     const names = /^\| (?!failure \|).* \| ([^|]*) \|$/.exec(text)?.[1]?.split(', ') ?? []
-    const missing = names.filter((name) => !paths.has(`test/${name}.test.ts`))
+    const missing = names.filter((name) => !paths.has(`test/${name}.test.ts`) && !paths.has(name))
     return missing.map((name) => {
       return { path: FAILURES_PAGE, line: index + 1, message: `there is no test ${name}` }
     })

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from controller import database
+
+from ..controller import database
 
 SERVER = "/usr/sbin/mariadbd"
 DUMP = b"""create table `a-b_job_table` (job_db_inx bigint unsigned auto_increment primary key);

@@ -3,8 +3,9 @@
 import json
 import subprocess
 from datetime import date
+from pathlib import Path
 
-from controller.accounts import Listing, additions, removals
+from ..controller.accounts import Listing, additions, removals
 
 USERS = {"alice": ["physics", "class"], "bob": ["class"], "carol": []}
 NO_LIMITS = {
@@ -21,7 +22,7 @@ NO_LIMITS = {
 def run_plan(users=USERS, **variables):
     given = {f"accounting_{name}": value for name, value in (NO_LIMITS | variables).items()}
     text = json.dumps({"users": users, **given})
-    argv = ["./cluster-os-accounting", "plan"]
+    argv = [Path(__file__).parents[1] / "cluster-os-accounting", "plan"]
     return subprocess.run(argv, input=text, capture_output=True, text=True)
 
 

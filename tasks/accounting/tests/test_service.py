@@ -8,9 +8,10 @@ from typing import Any
 
 import pytest
 from cluster_os.view import Node, Values, View
-from controller import connection, leader, service, slurmdbd
-from controller.accounts import Listing
-from controller.plan import Outcome, make_plan
+
+from ..controller import connection, leader, service, slurmdbd
+from ..controller.accounts import Listing
+from ..controller.plan import Outcome, make_plan
 
 SETTINGS = {
     "accounting_default_time": 1440,

@@ -3,13 +3,13 @@
 import os
 import sys
 
-import balancers
-import lan
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, read_json, run
-from common import API_FILE, FAILURES, NAMESPACE
-from namespaces import Namespaces
-from service import SERVICES, Apps
+
+from . import balancers, lan
+from .common import API_FILE, FAILURES, NAMESPACE
+from .namespaces import Namespaces
+from .service import SERVICES, Apps
 
 REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 

@@ -5,7 +5,8 @@ import socket
 from dataclasses import dataclass
 
 from cluster_os.kubernetes import Client
-from common import NAMESPACE, Object, for_one, warn
+
+from .common import NAMESPACE, Object, for_one, warn
 
 # They must fit into a node's published values.
 MAX_PORTS = 400

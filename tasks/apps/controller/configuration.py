@@ -4,7 +4,8 @@ import json
 
 from cluster_os.system import Failure, read_json, write_file
 from cluster_os.view import View
-from common import STATE, Object
+
+from .common import STATE, Object
 
 CONFIGURED = STATE / "configured.json"
 # With the users. They stay in force while the view has none: after the agent's start, and during

@@ -13,11 +13,12 @@ import time
 from ipaddress import ip_address, ip_network
 from pathlib import Path
 
-from balancers import is_users
 from cluster_os.system import Failure, Waiting, run, succeeds
 from cluster_os.view import View, read_view
-from common import PROGRAMS, Object
-from configuration import require_free
+
+from .balancers import is_users
+from .common import PROGRAMS, Object
+from .configuration import require_free
 
 # Marks the route, so that it is found again after the address has changed.
 PROTOCOL = "197"

@@ -5,7 +5,8 @@ import os
 import re
 
 from cluster_os.system import read_text, run
-from common import STATE, Object, annotation
+
+from .common import STATE, Object, annotation
 
 # A Service with it gets the TLS connections that no Ingress takes. It lists the Service's names.
 DEFAULT_FOR = "cluster-os/default-tls-for"

@@ -9,8 +9,9 @@ from urllib.parse import quote
 
 from cluster_os.kubernetes import Client, kubeconfig_of
 from cluster_os.system import Failure, log, write_file
-from common import SHARED, Object, annotation, for_one
-from volumes import require_shared
+
+from .common import SHARED, Object, annotation, for_one
+from .volumes import require_shared
 
 ACCESS = SHARED / "access"
 UID = "cluster-os/uid"

@@ -7,9 +7,10 @@ from pathlib import Path
 
 from cluster_os.kubernetes import Client
 from cluster_os.system import succeeds
-from common import Object, annotation, for_one
-from namespaces import UID
-from volumes import FOLDERS, NODE
+
+from .common import Object, annotation, for_one
+from .namespaces import UID
+from .volumes import FOLDERS, NODE
 
 
 def needs_old_owner(pod: Object, claim: str, uid: int) -> bool:

@@ -7,19 +7,14 @@ import threading
 import time
 from pathlib import Path
 
-import balancers
-import configuration
-import lan
-import manifests
-import ownership
-import user_images
-import volumes
 from cluster_os.controller import Controller, wake
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, Waiting, link, write_file
 from cluster_os.view import Node, Values, View
-from common import API_FILE, FAILURES, LEFT_OUT, NAMESPACE, PROGRAMS, STATE, Object
-from namespaces import Namespaces, User
+
+from . import balancers, configuration, lan, manifests, ownership, user_images, volumes
+from .common import API_FILE, FAILURES, LEFT_OUT, NAMESPACE, PROGRAMS, STATE, Object
+from .namespaces import Namespaces, User
 
 SERVICES = "/api/v1/services"
 APPLY_S = 3600

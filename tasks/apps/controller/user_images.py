@@ -12,11 +12,12 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from archives import copy_renamed
 from cluster_os.system import Failure, log, read_json, run, write_file
-from common import SHARED, STATE, Object
-from namespaces import User
-from volumes import require_shared
+
+from .archives import copy_renamed
+from .common import SHARED, STATE, Object
+from .namespaces import User
+from .volumes import require_shared
 
 REQUESTS = "/api/v1/configmaps?labelSelector=cluster-os/image"
 RESULTS = SHARED / "images"

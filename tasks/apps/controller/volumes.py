@@ -9,7 +9,8 @@ from cluster_os.kubernetes import Client
 from cluster_os.retained import Retained, used_bytes
 from cluster_os.system import Failure, log, succeeds
 from cluster_os.view import Values
-from common import SHARED, STATE, Object, annotation, for_one, warn
+
+from .common import SHARED, STATE, Object, annotation, for_one, warn
 
 PROVISIONER = "cluster-os/folder"
 FOLDERS = {"shared": SHARED / "volumes", "local": STATE / "volumes"}

@@ -3,10 +3,11 @@ import json
 import tarfile
 
 import pytest
-from archives import copy_renamed
 from cluster_os.system import Failure
-from namespaces import User
-from user_images import requests_in
+
+from ..controller.archives import copy_renamed
+from ..controller.namespaces import User
+from ..controller.user_images import requests_in
 
 NAME = "localhost/user-a/app:1"
 DOCKER = {"Config": "c", "Layers": ["l"], "RepoTags": ["localhost/base:1"], "repotags": ["x:1"]}

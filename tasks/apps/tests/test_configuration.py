@@ -4,12 +4,12 @@ import json
 from dataclasses import replace
 from pathlib import Path
 
-import configuration
-import lan
 import pytest
 from cluster_os.system import Failure, Waiting
 from cluster_os.view import Node, View
-from service import Apps
+
+from ..controller import configuration, lan
+from ..controller.service import Apps
 
 ME = Node("a", "node1", "10.0.0.1", lan_address="192.168.1.1")
 ADA = {"name": "ada", "uid": 2001, "groups": [{"name": "kube"}], "expires": "2030-01-01"}
@@ -71,7 +71,7 @@ def test_the_leader_waits_for_a_view_and_does_not_take_a_nodes_address(
         raise Waiting("no agent")
 
     monkeypatch.setattr(lan, "read_view", read_view)
-    monkeypatch.setattr("lan.time.sleep", lambda _: None)
+    monkeypatch.setattr("tasks.apps.controller.lan.time.sleep", lambda _: None)
     monkeypatch.setattr(lan, "run", lambda *argv: pytest.fail(f"ran {argv}"))
     with pytest.raises(Failure, match="lan_address is a node's address"):
         lan.hold("192.168.1.1", "192.168.1.240", "")

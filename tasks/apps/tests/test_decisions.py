@@ -2,12 +2,12 @@
 
 import socket
 
-import balancers
-import volumes
 from cluster_os.view import Node, View
-from common import for_one
-from namespaces import User
-from service import Apps
+
+from ..controller import balancers, volumes
+from ..controller.common import for_one
+from ..controller.namespaces import User
+from ..controller.service import Apps
 
 
 def service(name, port, created, addresses=(), namespace="default"):
@@ -69,9 +69,11 @@ def test_local_volumes_expire_while_kubernetes_is_down(tmp_path, monkeypatch):
     (tmp_path / "deleted/1_n_c_pvc-1").mkdir(parents=True)
     (tmp_path / "settings.json").write_text('{"users": []}')
     removed = []
-    monkeypatch.setattr("configuration.APPLIED", tmp_path / "settings.json")
+    monkeypatch.setattr("tasks.apps.controller.configuration.APPLIED", tmp_path / "settings.json")
     monkeypatch.setitem(volumes.FOLDERS, "local", tmp_path)
-    monkeypatch.setattr("volumes.succeeds", lambda *argv: removed.append(argv[-1].name))
+    monkeypatch.setattr(
+        "tasks.apps.controller.volumes.succeeds", lambda *argv: removed.append(argv[-1].name)
+    )
     assert Apps().status(View(Node("id", "node1", "10.0.0.1"), {}))["state"] == "working"
     assert removed == ["1_n_c_pvc-1"]
 

@@ -1,8 +1,8 @@
 """When a volume's files change their owner, and when an image's groups are dropped."""
 
-from common import Object
-from manifests import groups_policy
-from ownership import needs_old_owner
+from ..controller.common import Object
+from ..controller.manifests import groups_policy
+from ..controller.ownership import needs_old_owner
 
 
 def pod(uid: int, phase: str = "Running") -> Object:

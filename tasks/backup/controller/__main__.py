@@ -3,10 +3,11 @@
 import os
 import sys
 
-import unpack
 from cluster_os.view import read_view
-from service import Backups
-from settings import reason_to_stay
+
+from . import unpack
+from .service import Backups
+from .settings import reason_to_stay
 
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
 if sys.argv[1:2] == ["unpack"]:

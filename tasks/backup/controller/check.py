@@ -7,15 +7,14 @@ import tempfile
 import time
 from pathlib import Path
 
-import parts
-import recover
-import room
 from cluster_os.progress import estimate
 from cluster_os.system import Failure, read_json
 from cluster_os.view import View
-from restic import Backup, Repository, choose
-from settings import MANIFEST, STAGING, STATE, UNFINISHED, WEEK_S, Say
-from skipped import Skipped, line_of
+
+from . import parts, recover, room
+from .restic import Backup, Repository, choose
+from .settings import MANIFEST, STAGING, STATE, UNFINISHED, WEEK_S, Say
+from .skipped import Skipped, line_of
 
 # The weekly check reads one of so many parts of the data.
 CHECK_PARTS = 8

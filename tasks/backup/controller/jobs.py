@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from datetime import datetime
 
-import check
-import save
 from cluster_os.system import Failure, log, read_json, write_file
 from cluster_os.view import Values, View
-from restic import opened
-from settings import RUN, STATE, WEEK_S, Say, Target, hours_of, last_due
+
+from . import check, save
+from .restic import opened
+from .settings import RUN, STATE, WEEK_S, Say, Target, hours_of, last_due
 
 RECORD = STATE / "record-v1.json"
 # What only this node knows.

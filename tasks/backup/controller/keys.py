@@ -3,8 +3,8 @@
 import json
 import tempfile
 
-from restic import Repository
-from settings import RUN
+from .restic import Repository
+from .settings import RUN
 
 
 def add(repository: Repository, password: str) -> None:

@@ -12,7 +12,8 @@ from typing import IO
 from cluster_os import wire
 from cluster_os.system import NOT_HERE, Failure, log, run
 from cluster_os.view import Values, View
-from settings import PORT, STATE, taking_part
+
+from .settings import PORT, STATE, taking_part
 
 HOOK_S = 3600
 # A role's leader may be moving.

@@ -11,14 +11,14 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-import parts
-import room
 from cluster_os.progress import estimate
 from cluster_os.system import Failure, read_json, run
 from cluster_os.view import Values, View
-from restic import Backup, Repository, choose, confined, time_of
-from settings import MANIFEST, STAGING, STATE, Say
-from skipped import Skipped
+
+from . import parts, room
+from .restic import Backup, Repository, choose, confined, time_of
+from .settings import MANIFEST, STAGING, STATE, Say
+from .skipped import Skipped
 
 LOAD_WAIT_S = 600
 # Errors that a repeat would meet again. GlusterFS answers a very deep path with "stale".

@@ -19,7 +19,8 @@ from urllib.parse import urlsplit
 from cluster_os import site_proxy
 from cluster_os.system import Failure, run, write_file
 from cluster_os.view import Values
-from settings import RUN, STATE, Target
+
+from .settings import RUN, STATE, Target
 
 # Every backup has the first tag, and gets the second once it is known to lack no service or home.
 TAG, COMPLETE = "cluster-os-v1", "complete"

@@ -6,12 +6,13 @@ import pwd
 import subprocess
 from pathlib import Path
 
-import room
 from cluster_os.system import Failure
 from cluster_os.view import Values
-from restic import Backup, Repository, confined, time_of
-from settings import Say
-from unpack import ENTER, READ, may_access
+
+from . import room
+from .restic import Backup, Repository, confined, time_of
+from .settings import Say
+from .unpack import ENTER, READ, may_access
 
 PROGRAM = Path(__file__).resolve().parent.parent / "run"
 MAX_PATH = 4096

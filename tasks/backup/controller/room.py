@@ -8,7 +8,8 @@ from contextlib import suppress
 
 from cluster_os.progress import size_text
 from cluster_os.system import Failure
-from restic import Backup, Repository
+
+from .restic import Backup, Repository
 
 # restic stores every run of zeros as repeats of one blob, of its smallest chunk size.
 HOLE = 512 * 1024

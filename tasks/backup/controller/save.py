@@ -7,14 +7,15 @@ from contextlib import suppress
 from datetime import timedelta
 from pathlib import Path
 
-import parts
 from cluster_os.progress import size_text
 from cluster_os.system import Failure, read_text, run, write_file
 from cluster_os.view import View
-from restic import COMPLETE, TAG, Backup, Repository, TargetFull
-from settings import MANIFEST, SKIPPED, STAGING, STATE, UNFINISHED, Say, Target, keep_of
-from skipped import Skipped
-from store import store
+
+from . import parts
+from .restic import COMPLETE, TAG, Backup, Repository, TargetFull
+from .settings import MANIFEST, SKIPPED, STAGING, STATE, UNFINISHED, Say, Target, keep_of
+from .skipped import Skipped
+from .store import store
 
 DAYS = {"daily": 1, "weekly": 7, "monthly": 31, "yearly": 366}
 VANISHED = ("no such file or directory", "not a directory")

@@ -7,17 +7,14 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-import keys
-import parts
-import recover
-import restore
-import skipped
 from cluster_os import wire
 from cluster_os.system import Failure
 from cluster_os.view import Node, Values, View
-from jobs import Jobs
-from restic import choose, opened
-from settings import PORT, RUN, Say, Target, target_of
+
+from . import keys, parts, recover, restore, skipped
+from .jobs import Jobs
+from .restic import choose, opened
+from .settings import PORT, RUN, Say, Target, target_of
 
 SOCKET = RUN / "user.sock"
 FOR_USERS = ("list", "restore")

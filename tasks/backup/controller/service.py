@@ -2,15 +2,16 @@
 
 from pathlib import Path
 
-import skipped
 from cluster_os.controller import Controller, wake
 from cluster_os.system import Failure, run
 from cluster_os.view import Values, View
 from cluster_os.wire import PeerListener
-from jobs import KINDS, Jobs
-from restic import check_mounted
-from server import Server
-from settings import RUN, STATE, Target, hours_of, keep_of, target_of
+
+from . import skipped
+from .jobs import KINDS, Jobs
+from .restic import check_mounted
+from .server import Server
+from .settings import RUN, STATE, Target, hours_of, keep_of, target_of
 
 RETRY = dict.fromkeys(KINDS, "cluster-os backup check") | {"backup": "cluster-os backup now"}
 

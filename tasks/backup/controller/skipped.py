@@ -7,7 +7,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os.system import read_json
-from settings import SKIPPED, Target
+
+from .settings import SKIPPED, Target
 
 # For each owner.
 MAX_NAMED = 20

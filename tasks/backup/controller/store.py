@@ -12,8 +12,9 @@ from pathlib import Path
 from cluster_os.progress import left_text, size_text
 from cluster_os.system import Failure, read_json, write_file
 from cluster_os.view import Values
-from restic import CHECKPOINT, TAG, Backup, Repository, Skip, confined
-from settings import STATE, UNFINISHED, Say
+
+from .restic import CHECKPOINT, TAG, Backup, Repository, Skip, confined
+from .settings import STATE, UNFINISHED, Say
 
 # For each source, its last snapshot and the number of stages in it.
 PARENTS = STATE / "parents-v1.json"

@@ -14,7 +14,8 @@ from typing import IO
 
 from cluster_os.progress import estimate, size_text
 from cluster_os.view import Values
-from skipped import MAX_NAMED, line_of
+
+from .skipped import MAX_NAMED, line_of
 
 PROGRESS_S = 5
 ZEROS = bytes(2**16)

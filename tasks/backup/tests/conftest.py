@@ -1,12 +1,9 @@
 import atexit
 import shutil
-import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parent.parent / "controller"))
-
-import settings  # noqa: E402
+from ..controller import settings
 
 # Moves the role's folders, before other modules import their paths.
 TOP = Path(tempfile.mkdtemp(prefix="backup-test-")).resolve()
@@ -16,4 +13,4 @@ for name, value in list(vars(settings).items()):
     if isinstance(value, Path):
         setattr(settings, name, TOP / "node" / value.relative_to("/"))
 
-from machine import empty_repository, machine  # noqa: E402, F401
+from .machine import empty_repository, machine  # noqa: E402, F401

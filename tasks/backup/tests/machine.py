@@ -6,24 +6,20 @@ import os
 import pwd
 import shutil
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import parts
 import pytest
-import restic
-import restore
-import save
-import service
-from cheap_key import replace_key
 from cluster_os.system import run, write_file
 from cluster_os.view import Node, View
-from jobs import Jobs
-from server import Server
-from settings import RUN, STAGING, STATE, target_of
+
+from ..controller import parts, restic, save, service
+from ..controller.jobs import Jobs
+from ..controller.server import Server
+from ..controller.settings import RUN, STAGING, STATE, target_of
+from .cheap_key import replace_key
 
 ROOT = STATE.parents[2]
 ROLE = Path(__file__).parent.parent
@@ -103,6 +99,8 @@ def sh(script: str, uid: int = USER, folder: Path = HOME) -> str:
 
 @pytest.fixture(scope="session")
 def empty_repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    found = run("node_modules/.bin/node", "test/restic.ts", cwd=ROLE.parents[1], timeout=None)
+    os.environ["PATH"] = f"{found.splitlines()[-1]}:{os.environ['PATH']}"
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
         pytest.fail(f"these tests mount disks, and need root: {os.strerror(ctypes.get_errno())}")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
@@ -120,10 +118,6 @@ def machine(empty_repository: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator
     shutil.copytree(empty_repository, DISK / "backup")
     write_file(STATE / "artifact-folder", f"{ROOT}/artifacts")
     write_file(ROOT / "hook", HOOK, 0o755)
-    write_file(
-        ROOT / "program", f'#!/bin/sh\nexec {sys.executable} -B "{ROLE}/controller" "$@"', 0o755
-    )
-    monkeypatch.setattr(restore, "PROGRAM", ROOT / "program")
     account = pwd.getpwuid
     monkeypatch.setattr(
         pwd, "getpwuid", lambda n: pwd.struct_passwd((*account(n)[:5], str(HOME), ""))

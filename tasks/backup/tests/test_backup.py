@@ -4,10 +4,10 @@ import signal
 from datetime import datetime
 
 import pytest
-import restic
-import save
 from cluster_os.system import Failure, run
-from machine import DISK, OTHER, ROOT, SHARED, USER, Machine, by_hand, sh
+
+from ..controller import restic, save
+from .machine import DISK, OTHER, ROOT, SHARED, USER, Machine, by_hand, sh
 
 
 def files_read() -> int:
@@ -112,18 +112,18 @@ def test_the_check_restores_a_sample_and_verifies_the_dumps(machine: Machine) ->
 
 def test_a_backup_that_makes_no_progress_fails_and_the_next_works(machine: Machine) -> None:
     (SHARED / "held").write_text("x")
-    machine.patch("store.STALL_S", 1)
+    machine.patch("tasks.backup.controller.store.STALL_S", 1)
     with (SHARED / "held").open("r+") as file, pytest.raises(Failure, match="no progress"):
         # restic's open waits for the lease. This signal is ignored by default.
         fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)
         fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
         machine.ask("backup")
-    machine.patch("store.STALL_S", 3600)
+    machine.patch("tasks.backup.controller.store.STALL_S", 3600)
     assert machine.ask("backup").endswith("were new")
 
 
 def test_a_full_target_is_named_and_is_no_skipped_file(machine: Machine) -> None:
-    machine.patch("store.STALL_S", 30)
+    machine.patch("tasks.backup.controller.store.STALL_S", 30)
     run("mount", "-o", "remount,size=5m", DISK)
     sh("head -c 30M /dev/urandom >large")
     with pytest.raises(Failure, match="the target is full"):

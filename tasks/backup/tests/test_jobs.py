@@ -3,13 +3,13 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import jobs
 import pytest
-import save
 from cluster_os.system import Failure, run
 from cluster_os.view import Node
-from machine import ROLE, ROOT, Machine
-from settings import RUN, STATE
+
+from ..controller import jobs, save
+from ..controller.settings import RUN, STATE
+from .machine import ROLE, ROOT, Machine
 
 
 def maintenance(*words: str) -> str:

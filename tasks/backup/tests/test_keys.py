@@ -1,7 +1,8 @@
 import pytest
 from cluster_os.system import Failure
-from machine import Machine
-from settings import Target
+
+from ..controller.settings import Target
+from .machine import Machine
 
 
 def test_both_passwords_open_the_backups_until_the_others_are_removed(machine: Machine) -> None:

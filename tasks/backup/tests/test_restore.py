@@ -4,8 +4,9 @@ import sys
 
 import pytest
 from cluster_os.system import Failure, run, write_file
-from machine import DISK, HOME, OTHER, ROLE, ROOT, SHARED, USER, Machine, by_hand, new_disk, sh
-from settings import MANIFEST, STAGING
+
+from ..controller.settings import MANIFEST, STAGING
+from .machine import DISK, HOME, OTHER, ROLE, ROOT, SHARED, USER, Machine, by_hand, new_disk, sh
 
 ODD = f"{sys.executable} -Ic {shlex.quote((ROLE / 'tests/odd_files.py').read_text())}"
 HASHES = "find . -type f -exec sha256sum {} + -printf '%p %m %U\\n' -o -type l -print | sort"
@@ -121,6 +122,6 @@ def test_a_user_gets_no_file_that_they_could_not_read(machine: Machine) -> None:
 def test_the_list_of_a_large_folder_is_cut_and_says_so(machine: Machine) -> None:
     sh("touch a b c d")
     machine.ask("backup")
-    machine.patch("restore.MAX_LISTED", 2)
+    machine.patch("tasks.backup.controller.restore.MAX_LISTED", 2)
     assert [each["name"] for each in machine.ask("list", USER, path=HOME)] == ["a", "b"]
     assert "only the first 2 entries" in machine.lines[-1]

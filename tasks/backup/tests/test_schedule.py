@@ -2,8 +2,9 @@ from datetime import datetime
 
 import pytest
 from cluster_os.system import Failure
-from restic import Backup, choose
-from settings import hours_of, keep_of, last_due
+
+from ..controller.restic import Backup, choose
+from ..controller.settings import hours_of, keep_of, last_due
 
 BACKUPS = [
     Backup(letter * 64, datetime(2026, 12, day, hour), True, [])

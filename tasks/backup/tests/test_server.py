@@ -2,10 +2,11 @@ from contextlib import nullcontext
 from socket import socketpair
 
 import pytest
-import server
 from cluster_os import wire
 from cluster_os.system import Failure
 from cluster_os.view import Node, View
+
+from ..controller import server
 
 ME = Node("1", "node1", "")
 STARTING = Node("2", "node2", "")

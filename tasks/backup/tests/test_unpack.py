@@ -3,7 +3,8 @@ import os
 import tarfile
 
 import pytest
-from unpack import Writer, unpack, unpack_folder
+
+from ..controller.unpack import Writer, unpack, unpack_folder
 
 
 def test_data_that_ends_early_replaces_nothing_and_leaves_no_draft(tmp_path):

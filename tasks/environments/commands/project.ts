@@ -12,7 +12,7 @@ import { readVariables } from './environment-yml.ts'
 import { type Reading, type RecipeOptions, throwMistakes } from './reading.ts'
 import { type Recipe, recipeIn } from './recipe.ts'
 
-const EXPORTER = 'tasks/environments/export-project'
+const EXPORTER = ['tasks/lib/cluster_os/launch.py', 'tasks/environments/controller/export']
 /** Without a lock uv may have to download and build source packages, to learn what they need. */
 const TIMEOUT_MS = 3_600_000
 
@@ -81,7 +81,7 @@ async function runExporter(
     }
   }
   const input = JSON.stringify({ ...request, path: resolve(source), owner })
-  const argv = [python, '-IB', join(installationFolder(), EXPORTER)] as const
+  const argv = [python, '-IB', ...EXPORTER.map((each) => join(installationFolder(), each))] as const
   const { stderr } = await runProgram(argv, { input, onStdout, signal, timeoutMs: TIMEOUT_MS })
   signal.throwIfAborted()
   const answer: Exported | { error: string; hint: string } =

@@ -8,9 +8,9 @@ import os
 import shlex
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
+from cluster_os.launch import load_package
 from cluster_os.system import Failure, log
 
 from .common import ENVS, INFO, PLATFORM, ROOT, TOOL, Job, without_credentials
@@ -52,7 +52,7 @@ def build(job: Job, cache: Path) -> None:
     if os.path.exists(AUTHORITIES):
         os.environ.setdefault("PIP_CERT", AUTHORITIES)
     install_tool("py-rattler", TOOL / "requirements.txt", cache / "rattler")
-    sys.path.insert(0, str(cache / "rattler"))
+    load_package(cache / "rattler/rattler")
     from . import conda, solver
 
     # A role's recipe may have a lock for one platform, and requirements for the others.

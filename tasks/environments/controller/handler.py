@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from cluster_os.progress import size_text
-from cluster_os.system import Failure
+from cluster_os.system import Failure, Refusal
 from cluster_os.wire import uid_of
 
 from . import agent, own, stick
@@ -38,12 +38,6 @@ SILENCE_S = 60
 SPREAD_S = 900
 LOOK_S = 1.5
 SERVICE = "cluster-os-environments.service"
-
-
-class Refusal(Exception):
-    def __init__(self, message: str, hint: str) -> None:
-        super().__init__(message)
-        self.hint = hint
 
 
 def command_for(name: str) -> str:

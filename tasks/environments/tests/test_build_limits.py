@@ -2,7 +2,7 @@
 
 import time
 
-from controller.build_limits import BuildLimits, has_expired
+from ..controller.build_limits import BuildLimits, has_expired
 
 
 def test_only_the_limits_that_are_set_reach_systemd() -> None:

@@ -3,8 +3,9 @@
 from types import SimpleNamespace
 
 import pytest
-from controller.cluster import Cluster, Version
-from controller.common import PLATFORM
+
+from ..controller.cluster import Cluster, Version
+from ..controller.common import PLATFORM
 
 NEW, OLD = (Version("lab", digit * 10, None, None) for digit in "21")
 X, Y = "a" * 64, "b" * 64

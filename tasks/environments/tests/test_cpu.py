@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 from cluster_os.view import Node, View
-from controller import cpu
+
+from ..controller import cpu
 
 
 @pytest.fixture(autouse=True)

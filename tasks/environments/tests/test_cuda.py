@@ -1,4 +1,4 @@
-from controller import cuda
+from ..controller import cuda
 
 
 def test_the_oldest_driver_of_the_nodes_decides_unless_the_user_does(tmp_path, monkeypatch):

@@ -4,8 +4,9 @@ import os
 
 import pytest
 from cluster_os.system import Failure
-from controller import cluster, data_folder, data_sets, report
-from controller.report import Reports
+
+from ..controller import cluster, data_folder, data_sets, report
+from ..controller.report import Reports
 
 A, IMAGE = "a" * 10, "c" * 64
 

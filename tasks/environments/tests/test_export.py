@@ -3,10 +3,11 @@
 from pathlib import Path
 
 import pytest
-from controller.export import pythons
-from controller.export.formats import with_all_hashes_or_none
-from controller.export.job import Refusal
-from controller.export.shadow import make_shadow, unshadowed
+from cluster_os.system import Refusal
+
+from ..controller.export import pythons
+from ..controller.export.formats import with_all_hashes_or_none
+from ..controller.export.shadow import make_shadow, unshadowed
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,8 @@
 from pathlib import Path
 
 import pytest
-from controller import install
+
+from ..controller import install
 
 
 def test_slurm_is_called_only_while_it_is_on(

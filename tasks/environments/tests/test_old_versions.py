@@ -1,9 +1,10 @@
 import time
 
 import pytest
-from controller.cluster import Cluster
-from controller.report import Reports
-from controller.service import Service
+
+from ..controller.cluster import Cluster
+from ..controller.report import Reports
+from ..controller.service import Service
 
 
 @pytest.mark.parametrize(

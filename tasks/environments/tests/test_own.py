@@ -3,9 +3,11 @@
 from itertools import permutations
 
 import pytest
-from controller import own
-from controller.handler import Refusal, own_name
-from controller.own_builder import build_variables
+from cluster_os.system import Refusal
+
+from ..controller import own
+from ..controller.handler import own_name
+from ..controller.own_builder import build_variables
 
 GIB, IMAGE = 2**30, "c" * 64
 

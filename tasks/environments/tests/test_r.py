@@ -5,7 +5,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from controller import install
+
+from ..controller import install
 
 KEY = "stats/0123456789"
 

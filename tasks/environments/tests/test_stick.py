@@ -4,10 +4,11 @@ import json
 from contextlib import nullcontext
 
 import pytest
-from controller import backup, cluster, stick
-from controller.common import PLATFORM, sha256_of
-from controller.packed import MAGIC, TRAILER_BYTES
-from controller.report import Reports
+
+from ..controller import backup, cluster, stick
+from ..controller.common import PLATFORM, sha256_of
+from ..controller.packed import MAGIC, TRAILER_BYTES
+from ..controller.report import Reports
 
 A, B, IMAGE = "a" * 10, "b" * 10, "c" * 64
 

@@ -1,7 +1,7 @@
 """A teacher's pages for one assignment: its deadline, its results, and marking by hand."""
 
 from course_requests import COURSE, NAME, CoursePage, sentence
-from node import Refusal
+from node import ErrorPage
 from tornado import web
 
 # With the fields of each.
@@ -28,7 +28,7 @@ class AssignmentHandler(CoursePage):
         self.check_member(course)
         action = self.get_body_argument("action")
         if action not in ACTIONS or (action == "run" and self.get_argument("run") not in RUNS):
-            raise Refusal("There is no such action.")
+            raise ErrorPage("There is no such action.")
         outcome = await self.outcome(course, action, name=name, **self.fields(*ACTIONS[action]))
         await self.show_assignment(course, name, **outcome)
 

@@ -7,7 +7,7 @@ from urllib.parse import quote
 
 from course_requests import COURSE, CoursePage, courses_of
 from jupyterhub import orm
-from node import CACHE, Refusal, gate, report
+from node import CACHE, ErrorPage, gate, report
 from overview import Page
 from tornado import web
 from tornado.ioloop import IOLoop
@@ -20,7 +20,7 @@ class FirstClassHandler(Page):
     @web.authenticated
     def get(self) -> None:
         if not (courses := courses_of(self.current_user)):
-            raise Refusal("This page is for the teachers of a course.", 403)
+            raise ErrorPage("This page is for the teachers of a course.", 403)
         self.redirect(f"{self.hub.base_url}class/{courses[0]}")
 
 
@@ -46,7 +46,7 @@ class ClassHandler(CoursePage):
             students = await self.ask("roster", course)
         except RuntimeError as error:
             is_own = course in courses_of(self.current_user)
-            raise Refusal(str(error), 503 if is_own else 403) from error
+            raise ErrorPage(str(error), 503 if is_own else 403) from error
         own = self.current_user.name, course
         wanted = {
             "work": CACHE.get(("work", course), lambda: self.do(course, "work"), 15, 3),
@@ -94,7 +94,7 @@ class ClassHandler(CoursePage):
         if action in MATERIAL:
             return await self.change_material(course, action)
         if action not in ("link", "stop"):
-            raise Refusal("There is no such action.")
+            raise ErrorPage("There is no such action.")
         user = self.find_user(student)
         try:
             link = await self.ask(

@@ -11,7 +11,7 @@ from job_spawner import JobSpawner
 from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
-from node import SETTINGS, Refusal, gate
+from node import SETTINGS, ErrorPage, gate
 from places import PLACES, STARTS, job_minutes_of, nodes_for, report_of
 from pod_spawner import PodSpawner, pod_config, pod_environment
 from tornado import web
@@ -24,11 +24,11 @@ PROGRESS = {"submitting": 5, "waiting": 20, "starting": 50}
 
 def checked(asked: dict[str, Any]) -> dict[str, Any]:
     if (where := asked.get("where", "kubernetes")) not in list(PLACES):
-        raise Refusal(f"A notebook runs in {' or '.join(PLACES.values())}.")
+        raise ErrorPage(f"A notebook runs in {' or '.join(PLACES.values())}.")
     try:
         return {"where": where, **sizes.checked(asked, SETTINGS["sizes"], SETTINGS["max_hours"])}
     except ValueError as error:
-        raise Refusal(str(error)) from error
+        raise ErrorPage(str(error)) from error
 
 
 class ClusterSpawner(WrapSpawner):
@@ -69,7 +69,7 @@ class ClusterSpawner(WrapSpawner):
         if not asked.get("where"):
             options["where"] = sizes.best_place(options, await nodes_for(self.user.name, 8))
             if not options["where"]:
-                raise Refusal("No node is large enough for that.")
+                raise ErrorPage("No node is large enough for that.")
         STARTS[self] = options, time.time()
         # A refusal here shows on the form itself.
         await self.admit(options)
@@ -109,13 +109,13 @@ class ClusterSpawner(WrapSpawner):
     async def admit(self, options: dict[str, Any]) -> None:
         nodes = (await report_of(options["where"], 20)).get("value", [])
         if sizes.outlook(options, sizes.for_notebooks(nodes)) == "never":
-            raise Refusal(f"No node of {PLACES[options['where']]} is large enough for that.")
+            raise ErrorPage(f"No node of {PLACES[options['where']]} is large enough for that.")
         others = [e for e in self.user.spawners.values() if e is not self and e.active and e.chosen]
         running = [each.chosen["options"] for each in others]
         # The self-test is no user.
         is_limited = self.handler is None or isinstance(self.handler.current_user, User)
         if is_limited and (why := sizes.above_limit(options, running, SETTINGS["limits"])):
-            raise Refusal(why)
+            raise ErrorPage(why)
 
     async def start(self) -> Any:
         self.chosen, self.child_spawner, self.port, self.is_cancelled = None, None, 0, False
@@ -154,9 +154,9 @@ class ClusterSpawner(WrapSpawner):
                 self.orm_spawner.state, is_saved = self.get_state() | {"is_orphan": True}, True
                 self.db.commit()
             if self.is_cancelled and is_saved:
-                raise Refusal("The start was cancelled.", 409)
+                raise ErrorPage("The start was cancelled.", 409)
             if time.monotonic() > deadline:
-                raise Refusal(f"It has not started in {START_S} s. Last state: {text}", 504)
+                raise ErrorPage(f"It has not started in {START_S} s. Last state: {text}", 504)
 
     async def cancel_start(self) -> None:
         if self.pending == "spawn":

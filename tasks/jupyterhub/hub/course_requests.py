@@ -3,7 +3,7 @@
 from typing import Any
 from urllib.parse import quote, urlencode
 
-from node import Refusal, gate, node_file
+from node import ErrorPage, gate, node_file
 from overview import Page
 
 COURSE = r"([\w.-]{1,32})"
@@ -34,12 +34,12 @@ class CoursePage(Page):
     def check_member(self, course: str) -> None:
         own = courses_of if self.side == "teacher" else courses_taken
         if course not in own(self.current_user):
-            raise Refusal(f"You are not a {self.side} of that course.", 403)
+            raise ErrorPage(f"You are not a {self.side} of that course.", 403)
 
     def fields(self, *names: str) -> dict[str, str]:
         found = {name: self.get_argument(name, "", strip=False) for name in names}
         if any(len(each) > MAX_FIELD for each in found.values()):
-            raise Refusal(f"A field has at most {MAX_FIELD:,} characters.")
+            raise ErrorPage(f"A field has at most {MAX_FIELD:,} characters.")
         return found
 
     async def do(self, course: str, action: str, **fields: str) -> Any:
@@ -53,7 +53,7 @@ class CoursePage(Page):
         try:
             return await self.do(course, action, **fields)
         except RuntimeError as error:
-            raise Refusal(sentence(str(error))) from error
+            raise ErrorPage(sentence(str(error))) from error
 
     async def outcome(self, course: str, action: str, **fields: str) -> dict[str, Any]:
         """For the top of a page: `done` with the answer, or `error`."""

@@ -7,7 +7,7 @@ from typing import Any
 
 from batchspawner import SlurmSpawner
 from jupyterhub.apihandlers import APIHandler, default_handlers
-from node import Refusal, gate
+from node import ErrorPage, gate
 from reasons import of_job
 from tornado import web
 
@@ -29,7 +29,7 @@ class JobSpawner(SlurmSpawner):
             answer = str(await gate(ask=ask, user=self.user.name, job="".join(job), script=input))
         except RuntimeError as error:
             if ask == "submit":
-                raise Refusal(f"SLURM has refused the job: {error}") from error
+                raise ErrorPage(f"SLURM has refused the job: {error}") from error
             raise
         # Each query starts two processes, and a whole class may be waiting.
         is_waiting = answer.startswith("PENDING") and not answer.endswith(" None")

@@ -1,7 +1,7 @@
 """The page on which users see and delete their SSH keys."""
 
 from jupyterhub.handlers import BaseHandler
-from node import Refusal, gate
+from node import ErrorPage, gate
 from tornado import web
 
 
@@ -10,7 +10,7 @@ class KeysHandler(BaseHandler):
         try:
             return await gate(ask="keys", user=self.current_user.name, **request)
         except RuntimeError as error:
-            raise Refusal(str(error)) from error
+            raise ErrorPage(str(error)) from error
 
     @web.authenticated
     async def get(self) -> None:

@@ -40,7 +40,7 @@ class Settings:
 SETTINGS = Settings()
 
 
-class Refusal(web.HTTPError):
+class ErrorPage(web.HTTPError):
     """Its text is shown to the user, on whichever page they are."""
 
     def __init__(self, text: str, status: int = 400) -> None:
@@ -61,7 +61,7 @@ def slot_of(request: dict[str, Any]) -> asyncio.Semaphore:
 
 
 async def gate(**request: object) -> Any:
-    """Asks tasks/jupyterhub/gate.py on this node. RuntimeError: it has refused."""
+    """Asks tasks/jupyterhub/controller/gate.py on this node. RuntimeError: it has refused."""
     try:
         async with slot_of(request):
             reader, writer = await asyncio.open_unix_connection("/gate/socket", limit=MAX_ANSWER)
@@ -113,7 +113,7 @@ CACHE = Cache()
 
 
 async def report(name: str, max_age_s: float, user: str = "", wait_s: float = 8) -> dict[str, Any]:
-    """One of tasks/jupyterhub/gate_reports.py."""
+    """One of tasks/jupyterhub/controller/gate_reports.py."""
     return await CACHE.get(
         (name, user), lambda: gate(ask="report", report=name, user=user), max_age_s, wait_s
     )

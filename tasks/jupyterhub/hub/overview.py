@@ -5,7 +5,7 @@ import time
 from typing import Any
 
 from jupyterhub.handlers import BaseHandler
-from node import CACHE, SETTINGS, Refusal, gate, report
+from node import CACHE, SETTINGS, ErrorPage, gate, report
 from places import nodes_for
 from plots import plots_of, ticks_of
 from reasons import of_job
@@ -52,7 +52,7 @@ class JobHandler(Page):
         try:
             return await gate(ask=ask, user=self.current_user.name, job=job)
         except RuntimeError as error:
-            raise Refusal(f"Job {job}: {error}", 404) from error
+            raise ErrorPage(f"Job {job}: {error}", 404) from error
 
     @web.authenticated
     async def get(self, job: str) -> None:

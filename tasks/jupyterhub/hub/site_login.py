@@ -8,7 +8,7 @@ import certifi
 import jwt
 from claims import check_issuer, identity
 from logins import ClusterAuthenticator
-from node import SETTINGS, Refusal, gate
+from node import SETTINGS, ErrorPage, gate
 from oauthenticator.generic import GenericOAuthenticator
 from oauthenticator.oauth2 import OAuthCallbackHandler, OAuthLoginHandler
 from tornado.httpclient import HTTPClientError
@@ -73,7 +73,7 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
             for name, key in ENDPOINTS.items():
                 setattr(self, name, found[key])
         except (HTTPClientError, OSError, ValueError, KeyError) as error:
-            raise Refusal(f"The site's login cannot be used: {error}", 502) from error
+            raise ErrorPage(f"The site's login cannot be used: {error}", 502) from error
         methods = found.get("token_endpoint_auth_methods_supported", ["client_secret_basic"])
         self.basic_auth = "client_secret_basic" in methods
 
@@ -87,18 +87,18 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
             )
             user_info = await self.token_to_user(token)
         except (HTTPClientError, OSError) as error:
-            raise Refusal(f"The site's login has refused the hub: {error}", 502) from error
+            raise ErrorPage(f"The site's login has refused the hub: {error}", 502) from error
         try:
             expected = {"audience": self.client_id, "issuer": self.issuer}
             id_token = jwt.decode(token.get("id_token", ""), options={**TOKEN_CHECKS}, **expected)
             value = identity(id_token, user_info, OIDC.get("claim", "email"), TRUST_EMAIL)
         except jwt.InvalidTokenError as error:
-            raise Refusal(f"The site's ID token is not valid: {error}", 502) from error
+            raise ErrorPage(f"The site's ID token is not valid: {error}", 502) from error
         except ValueError as error:
-            raise Refusal(str(error), 403) from error
+            raise ErrorPage(str(error), 403) from error
         try:
             name = await gate(ask="owner", email=value) if "@" in value else value
             await gate(ask="account", user=name)
         except RuntimeError as error:
-            raise Refusal(f"The cluster has no account for {value or 'you'}.", 403) from error
+            raise ErrorPage(f"The cluster has no account for {value or 'you'}.", 403) from error
         return str(name)

@@ -3,7 +3,7 @@
 import asyncio
 
 from course_requests import COURSE, NAME, CoursePage, courses_taken
-from node import Refusal
+from node import ErrorPage
 from tornado import web
 
 # With the field of each.
@@ -23,7 +23,7 @@ class CoursesHandler(StudentPage):
 
     async def show_courses(self, **values: object) -> None:
         if not (names := courses_taken(self.current_user)):
-            raise Refusal("This page is for the students of a course.", 403)
+            raise ErrorPage("This page is for the students of a course.", 403)
         pages = dict(zip(names, await asyncio.gather(*map(self.overview, names)), strict=True))
         await self.show("courses.html", pages=pages, **values)
 
@@ -35,7 +35,7 @@ class CoursesHandler(StudentPage):
     async def post(self) -> None:
         course, action = (self.get_body_argument(key) for key in ("course", "action"))
         if action not in ACTIONS:
-            raise Refusal("There is no such action.")
+            raise ErrorPage("There is no such action.")
         outcome = await self.outcome(course, action, **self.fields(ACTIONS[action]))
         if action == "fetch" and "done" in outcome:
             self.redirect(self.lab_link(outcome["done"]))

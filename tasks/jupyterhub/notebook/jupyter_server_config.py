@@ -2,7 +2,7 @@
 
 import json
 import os
-import sys
+import site
 from pathlib import Path
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
@@ -13,7 +13,7 @@ RUNTIME = os.environ.get("JUPYTER_RUNTIME_DIR", "")
 # An empty object, after the proxy has passed it through str.format.
 NO_GALLERY = {"EXTENSIONS_GALLERY": "{{}}"}
 
-sys.path.append(str(HERE))
+site.addsitedir(str(HERE))
 c.ServerApp.jpserver_extensions = {"cluster_notebook": True}
 c.ServerApp.kernel_spec_manager_class = "cluster_kernels.KernelSpecs"
 c.ServerApp.kernel_manager_class = "cluster_kernels.Kernels"

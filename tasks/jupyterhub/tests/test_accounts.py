@@ -1,6 +1,6 @@
 import json
 
-import accounts
+from ..controller import accounts
 
 
 def test_users_stay_known_between_the_playbook_of_an_upgrade_and_its_controller(

@@ -1,5 +1,6 @@
 import pytest
-from claims import check_issuer, identity
+
+from ..hub.claims import check_issuer, identity
 
 ADDRESS = "ann@example.edu"
 SUB = {"sub": "1"}

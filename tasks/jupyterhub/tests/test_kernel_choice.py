@@ -1,7 +1,8 @@
 import platform
 
 import pytest
-from cluster_kernel_choice import MINIMAL, default_kernel, takes_default
+
+from ..notebook.cluster_kernel_choice import MINIMAL, default_kernel, takes_default
 
 SHARED = ["cluster-os-physics", "cluster-os--r-stats", "cluster-os-demo"]
 

@@ -2,9 +2,9 @@ import os
 import pwd
 
 import pytest
-from cluster_os.system import run
-from gate_keys import MAX_BYTES, MAX_KEYS, delete_from_home, listed
-from gate_users import Refusal
+from cluster_os.system import Refusal, run
+
+from ..controller.gate_keys import MAX_BYTES, MAX_KEYS, delete_from_home, listed
 
 pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="the gate sets a process' groups")
 

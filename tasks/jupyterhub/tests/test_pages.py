@@ -1,6 +1,6 @@
-import reasons
-from gate_jobs import duration, parse
-from plots import path_of, plots_of, ticks_of
+from ..controller.gate_jobs import duration, parse
+from ..hub import reasons
+from ..hub.plots import path_of, plots_of, ticks_of
 
 
 def test_a_job_name_cannot_forge_a_row():

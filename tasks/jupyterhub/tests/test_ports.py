@@ -2,7 +2,8 @@ import os
 import socket
 
 import pytest
-from cluster_ports import own_host
+
+from ..notebook.cluster_ports import own_host
 
 
 @pytest.mark.parametrize(

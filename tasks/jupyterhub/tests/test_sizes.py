@@ -1,5 +1,6 @@
 import pytest
-import sizes
+
+from ..hub import sizes
 
 SIZES = [{"name": "Small", "cpus": 2, "memory": 4}]
 

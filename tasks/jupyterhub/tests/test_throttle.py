@@ -1,4 +1,4 @@
-from hub.throttle import FORGET_S, Throttle
+from ..hub.throttle import FORGET_S, Throttle
 
 
 def test_parallel_guesses_from_any_address_get_five_tries_and_then_one_a_minute():

@@ -2,7 +2,8 @@ from unittest.mock import Mock
 
 import pytest
 from cluster_os.view import Node, View
-from controller.chores import MEMBER, TIER, Chores
+
+from ..controller.chores import MEMBER, TIER, Chores
 
 
 @pytest.mark.parametrize(

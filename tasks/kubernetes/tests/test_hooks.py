@@ -4,7 +4,8 @@ from types import SimpleNamespace
 import pytest
 from cluster_os.system import Failure
 from cluster_os.view import Node, View
-from controller import hooks
+
+from ..controller import hooks
 
 
 @pytest.mark.parametrize(

@@ -10,15 +10,16 @@ from pathlib import Path
 import pytest
 from cluster_os.system import Failure, run
 from cluster_os.view import Node
-from controller.k3s import config_of
-from controller.k3s_release import download, file_names, packed_files
+
+from ..controller.k3s import config_of
+from ..controller.k3s_release import download, file_names, packed_files
 
 STATE = "/var/lib/cluster-os-kubernetes"
 IMAGES = "k3s-airgap-images-arm64.tar.zst"
 
 
 def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it(monkeypatch):
-    monkeypatch.setattr("controller.limits.memory_mb", lambda: 16000)
+    monkeypatch.setattr("tasks.kubernetes.controller.limits.memory_mb", lambda: 16000)
     me, other = Node("", "node2", "10.77.0.2"), Node("", "node1", "10.77.0.1")
     settings = {"reserved_cpus": 6, "reserved_mb": 12000, "container": False}
     config = partial(config_of, me, settings=settings)
@@ -40,7 +41,7 @@ def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it(monkey
     assert config(False, other) == node | {"token-file": f"{STATE}/agent-token"} | joining
     with_apps = config_of(me, True, None, settings | {"mutating": True})
     assert with_apps["disable"] == ["traefik", "servicelb", "local-storage"]
-    monkeypatch.setattr("controller.limits.memory_mb", lambda: 13536)
+    monkeypatch.setattr("tasks.kubernetes.controller.limits.memory_mb", lambda: 13536)
     assert config(True, None)["kubelet-arg"][1] == "kube-reserved=memory=0Mi"
 
 

@@ -11,8 +11,9 @@ from types import SimpleNamespace
 import pytest
 from cluster_os.system import Failure, Waiting, write_file
 from cluster_os.view import Node, View
-from controller import k3s, service
-from controller.plan import Plan
+
+from ..controller import k3s, service
+from ..controller.plan import Plan
 
 ROLE = Path(__file__).parent.parent
 SETTINGS = {"reserved_cpus": 0, "reserved_mb": 256, "container": False}

@@ -4,8 +4,9 @@ from types import SimpleNamespace
 import pytest
 from cluster_os.system import Waiting
 from cluster_os.view import Change, Node, Servers, View
-from controller.plan import Plan, current_plan, is_safe, parse_plan
-from controller.service import Service
+
+from ..controller.plan import Plan, current_plan, is_safe, parse_plan
+from ..controller.service import Service
 
 ID = "0" * 16
 PLAN = Plan(ID, "upstream", 3, 0, ("c", "a", "b"), True)

@@ -2,9 +2,10 @@ import time
 from types import SimpleNamespace
 
 import pytest
-from controller import pki
-from controller.api import refusals_of
-from controller.service import Service
+
+from ..controller import pki
+from ..controller.api import refusals_of
+from ..controller.service import Service
 
 
 @pytest.mark.parametrize(("days_left", "count"), [(29, 1), (31, 0)])

@@ -1,4 +1,4 @@
-"""The error class, atomic writes, and running programs."""
+"""The error classes, atomic writes, and running programs."""
 
 import json
 import os
@@ -26,6 +26,14 @@ class Failure(Exception):
 
 class Waiting(Failure):
     """Not ready, because of work that is in progress."""
+
+
+class Refusal(Exception):
+    """A user's request is not granted. Its message and its hint are for that user."""
+
+    def __init__(self, message: str, hint: str = "") -> None:
+        super().__init__(message)
+        self.hint = hint
 
 
 def log(line: str) -> None:

@@ -3,11 +3,11 @@
 import os
 import sys
 
-import backups
-import boot
 from cluster_os.system import Failure
 from cluster_os.view import read_view
-from service import Live
+
+from . import backups, boot
+from .service import Live
 
 os.environ["PATH"] = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 try:

@@ -6,13 +6,12 @@ from collections.abc import Iterator
 from datetime import datetime, timezone, tzinfo
 from pathlib import Path
 
-import ending
-import notices
-import terms
 from cluster_os import live
 from cluster_os.system import link, run, succeeds, write_file
 from cluster_os.times import local_zone
 from cluster_os.view import Values
+
+from . import ending, notices, terms
 
 ZONES = Path("/usr/share/zoneinfo")
 OF_WINDOWS = {"ntfs", "BitLocker"}

@@ -5,10 +5,11 @@ import time
 from datetime import datetime, timedelta, tzinfo
 from pathlib import Path
 
-import terms
 from cluster_os import live
 from cluster_os.system import invocation, read_json, run, succeeds, write_file
 from cluster_os.times import local_zone, parse_time
+
+from . import terms
 
 # `until`, and by the monotonic clock when it was `set` and the `deadline` of the running `unit`.
 STATE = live.FOLDER / "ending-v1.json"

@@ -2,8 +2,9 @@
 
 from datetime import datetime
 
-from backups import Saved
 from cluster_os.times import local_zone
+
+from .backups import Saved
 
 # Users are interrupted when this many minutes are left before jobs end.
 ALERT_MINUTES = (30, 10, 0)

@@ -4,14 +4,12 @@ import json
 import time
 from pathlib import Path
 
-import backups
-import ending
-import notices
-import terms
 from cluster_os import live
 from cluster_os.controller import Controller
 from cluster_os.system import read_text, run, succeeds, write_file
 from cluster_os.view import Values, View
+
+from . import backups, ending, notices, terms
 
 CONFIGURATION = live.FOLDER / "cluster.yml"
 # Notebooks show it below a cell. Their pods have the node's /etc.

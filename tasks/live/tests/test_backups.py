@@ -1,9 +1,9 @@
-import backups
-import notices
 import pytest
-from backups import Saved
 from cluster_os.system import Failure
 from cluster_os.view import Node, View
+
+from ..controller import backups, notices
+from ..controller.backups import Saved
 
 CLOSES, END = 100_000, 100_600
 

@@ -2,11 +2,10 @@ from datetime import datetime
 from uuid import uuid4
 from zoneinfo import ZoneInfo
 
-import boot
-import ending
 import pytest
-import terms
 from cluster_os import live
+
+from ..controller import boot, ending, terms
 
 BERLIN = ZoneInfo("Europe/Berlin")
 

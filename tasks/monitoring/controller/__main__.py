@@ -2,10 +2,11 @@
 
 import sys
 
-import commands
 from cluster_os import selftest
 from cluster_os.system import Failure
-from service import Monitoring
+
+from . import commands
+from .service import Monitoring
 
 
 def main(words: list[str]) -> None:

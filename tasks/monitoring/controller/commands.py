@@ -7,10 +7,11 @@ import time
 from datetime import datetime, timezone
 from typing import Any
 
-from api import ALERTMANAGER, fetch, notifications, query, servers_of
 from cluster_os.selftest import Request, counted
 from cluster_os.system import Failure
 from cluster_os.view import View, read_view
+
+from .api import ALERTMANAGER, fetch, notifications, query, servers_of
 
 ROLE = os.environ.get("CLUSTER_OS_ROLE", "monitoring")
 WEEK_S, HOUR_S, POINTS = 7 * 86400, 3600, 168

@@ -6,11 +6,12 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import metrics
-from api import ALERTMANAGER, EXPORTER, PROMETHEUS, fetch, notifications, servers_of
 from cluster_os.controller import Controller
 from cluster_os.system import Waiting, run, write_file
 from cluster_os.view import Values, View
+
+from . import metrics
+from .api import ALERTMANAGER, EXPORTER, PROMETHEUS, fetch, notifications, servers_of
 
 RUN = Path("/run/cluster-os-monitoring")
 UNIT = "cluster-os-monitoring-{}.service"

@@ -1,9 +1,9 @@
 import re
 
-import metrics
-import service
 from cluster_os.view import Node, Servers, View
-from service import is_sender
+
+from ..controller import metrics, service
+from ..controller.service import is_sender
 
 
 def view_of(me, serving, senders=""):

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import IO
 
 from cluster_os.hand_in import GROUPS, check_teacher
-from cluster_os.page_requests import Request
+from cluster_os.page_requests import Request, serve
 from cluster_os.system import Failure, read_text
 
 LAUNCH = Path(__file__).resolve().parent.parent / "launch"
@@ -112,3 +112,7 @@ def progress(request: Request) -> dict[str, object] | None:
 
 
 ACTIONS = {"run": start, "progress": progress}
+
+
+if __name__ == "__main__":
+    serve(ACTIONS)

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from cluster_os import submissions
 from cluster_os.hand_in import GROUPS
-from cluster_os.page_requests import Request
+from cluster_os.page_requests import Request, serve
 from cluster_os.submissions import SECRET, STAMP, Submission
 from cluster_os.system import Failure
 
@@ -159,3 +159,7 @@ ACTIONS = {
     "feedback": read_feedback,
     "deadlines": deadlines,
 }
+
+
+if __name__ == "__main__":
+    serve(ACTIONS)

@@ -4,10 +4,9 @@ import json
 import os
 import sys
 
-import files
-import machines
-import serve
 from cluster_os.system import Failure
+
+from . import files, machines, serve
 
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
 try:

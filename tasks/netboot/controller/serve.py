@@ -10,10 +10,11 @@ from contextlib import suppress
 from ipaddress import IPv4Interface
 from pathlib import Path
 
-import files
 from cluster_os.system import Failure, read_text, run, write_file
-from machines import Room
-from web import Web
+
+from . import files
+from .machines import Room
+from .web import Web
 
 UNIT = "cluster-os-netboot.service"
 RUN = Path("/run/cluster-os-netboot")

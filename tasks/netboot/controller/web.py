@@ -9,7 +9,8 @@ from typing import Any
 
 from cluster_os import live
 from cluster_os.system import Failure
-from machines import Room
+
+from .machines import Room
 
 MAX_REPORT = 8192
 MAX_CONNECTIONS = 512

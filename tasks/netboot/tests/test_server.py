@@ -5,12 +5,12 @@ from base64 import b64encode
 from urllib.error import HTTPError
 from urllib.request import ProxyHandler, build_opener
 
-import files
 import pytest
-import serve
 from cluster_os.system import Failure
-from machines import Room, fingerprint_of
-from web import Web
+
+from ..controller import files, serve
+from ..controller.machines import Room, fingerprint_of
+from ..controller.web import Web
 
 KEY = b64encode(bytes.fromhex("302a300506032b656e032100") + bytes(range(32))).decode()
 NAME = fingerprint_of(KEY)

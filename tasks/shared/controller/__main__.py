@@ -5,18 +5,15 @@ import os
 import sys
 from pathlib import Path
 
-import catch_up
-import home_files
-import homes
-import hooks
-import units
 from cluster_os.system import Failure
 from cluster_os.view import read_view
-from mover import Mover
-from node import obstacle
-from service import Shared
-from system import NAME
-from view import view_of
+
+from . import catch_up, home_files, homes, hooks, units
+from .mover import Mover
+from .node import obstacle
+from .service import Shared
+from .system import NAME
+from .view import view_of
 
 
 def inspect() -> None:

@@ -11,11 +11,12 @@ import stat
 from contextlib import suppress
 from pathlib import Path
 
-import gluster
 from cluster_os.system import Failure, read_text
-from gfapi import Client, Handle
-from heal_queue import INDEX, gfid_path
-from system import NAME, read_settings
+
+from . import gluster
+from .gfapi import Client, Handle
+from .heal_queue import INDEX, gfid_path
+from .system import NAME, read_settings
 
 LOG = Path(f"/var/log/glusterfs/{NAME}-catch-up.log")
 STANZA = re.compile(r"(?ms)^volume (\S+)\n(.*?)^end-volume")

@@ -5,7 +5,7 @@ import hashlib
 from collections.abc import Callable
 from dataclasses import replace
 
-from view import COPIES, NO_DISK, Size, View, Volume
+from .view import COPIES, NO_DISK, Size, View, Volume
 
 
 def known_volumes(view: View, own: list[Volume]) -> list[Volume]:

@@ -10,8 +10,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os.system import run
-from heal_queue import gfid_path
-from system import MOUNT
+
+from .heal_queue import gfid_path
+from .system import MOUNT
 
 HEALER_LOG = Path("/var/log/glusterfs/glustershd.log")
 MERGE = re.compile(rb"entry selfheal on ([0-9a-f-]{36})\. sources= ")

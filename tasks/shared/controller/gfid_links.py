@@ -14,10 +14,11 @@ import time
 from contextlib import suppress
 from uuid import UUID
 
-import gluster
 from cluster_os.background import Background
 from cluster_os.system import log
-from heal_queue import gfid_path
+
+from . import gluster
+from .heal_queue import gfid_path
 
 GFID = "trusted.gfid"
 # The healer looks once a minute.

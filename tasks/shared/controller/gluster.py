@@ -11,12 +11,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-import heal_queue
-from changes import connections
 from cluster_os.system import Failure, read_text, run, succeeds, write_file
-from home_files import is_skeleton
-from system import NAME, STATE, read_settings, set_enabled, wait_until
-from view import ADDRESS, View, Volume, matches
+
+from . import heal_queue
+from .changes import connections
+from .home_files import is_skeleton
+from .system import NAME, STATE, read_settings, set_enabled, wait_until
+from .view import ADDRESS, View, Volume, matches
 
 UNIT = "glusterd.service"
 PORT = 24007

@@ -13,8 +13,9 @@ from pathlib import Path
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import log, write_file
 from cluster_os.view import Values
-from system import MOUNT, NAME, STATE, read_object, write_json
-from view import View
+
+from .system import MOUNT, NAME, STATE, read_object, write_json
+from .view import View
 
 GROUPS = MOUNT / "groups"
 # The volume, and the groups whose folders this node has seen to.

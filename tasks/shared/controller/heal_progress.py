@@ -5,13 +5,14 @@ each folder that is healed, so a new copy compares its size with that of a whole
 
 import time
 
-import heal_queue
 from cluster_os.background import Background
 from cluster_os.progress import estimate, size_text
-from sizes import count
-from space import COUNT_EVERY_S
-from system import MOUNT
-from view import Size, View, Volume
+
+from . import heal_queue
+from .sizes import count
+from .space import COUNT_EVERY_S
+from .system import MOUNT
+from .view import Size, View, Volume
 
 EVERY_S = 10
 # The files that are being written are queued too.

@@ -11,8 +11,9 @@ from itertools import islice
 from pathlib import Path
 
 from cluster_os.background import Background
-from system import STATE, read_object, write_json
-from view import Volume
+
+from .system import STATE, read_object, write_json
+from .view import Volume
 
 INDEX = ".glusterfs/indices/xattrop"
 # The last scan that reached its end.

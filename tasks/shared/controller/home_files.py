@@ -8,7 +8,8 @@ import shutil
 from pathlib import Path
 
 from cluster_os.system import Failure, read_text, run
-from system import MOUNT
+
+from .system import MOUNT
 
 SKELETON = Path("/etc/skel")
 STAGING = ".cluster-os-move"

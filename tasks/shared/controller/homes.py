@@ -7,12 +7,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import group_folders
 from cluster_os.system import ACCOUNTS, Failure, read_text, run, succeeds
-from home_files import SKELETON, entries
-from system import MOUNT, PROGRAM, RUN, STATE, USERS, read_object, read_settings, write_json
-from units import MOUNTED
-from view import View
+
+from . import group_folders
+from .home_files import SKELETON, entries
+from .system import MOUNT, PROGRAM, RUN, STATE, USERS, read_object, read_settings, write_json
+from .units import MOUNTED
+from .view import View
 
 HOMES = MOUNT / "home"
 PUBLIC = MOUNT / "public"

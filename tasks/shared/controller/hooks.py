@@ -3,14 +3,13 @@
 import json
 import time
 
-import decide
-import gluster
-import units
 from cluster_os.system import Failure, log, run, write_file
 from cluster_os.view import read_view
-from node import MOVING, brick_folder, read_state
-from system import MOUNT, NAME, SETTINGS, read_settings
-from view import View, Volume, view_of
+
+from . import decide, gluster, units
+from .node import MOVING, brick_folder, read_state
+from .system import MOUNT, NAME, SETTINGS, read_settings
+from .view import View, Volume, view_of
 
 HEALED_WAIT_S = 30
 

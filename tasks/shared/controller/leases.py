@@ -12,7 +12,8 @@ from pathlib import Path
 from cluster_os.system import Failure, commit, log, read_text, run, write_file
 from cluster_os.view import Node
 from cluster_os.view import View as AgentView
-from system import PROGRAM, RUN, STATE, read_object, write_json
+
+from .system import PROGRAM, RUN, STATE, read_object, write_json
 
 SOURCES = PROGRAM.with_name("native")
 # WAIT_MS of leases.c. A mount that waits for less does not cover this release's leases.

@@ -8,9 +8,10 @@ from pathlib import Path
 
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import Failure, log
-from group_folders import GROUPS, claim, make_folder
-from namesakes import swap_home
-from view import View
+
+from .group_folders import GROUPS, claim, make_folder
+from .namesakes import swap_home
+from .view import View
 
 # By a name of this node's own. If another node looks up a link while a brick makes it, GlusterFS
 # can end with two different links of that name, and then answers it with an input/output error.

@@ -8,15 +8,14 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
-import group_folders
-import homes
-import member_folders
 from cluster_os.system import Failure
-from homes import BUSY, DELAYS, HOMES, RECORDS
-from namesakes import swap_home
-from system import PROGRAM, read_object, read_settings, write_json
-from units import answers, mounted_source
-from view import View, view_of
+
+from . import group_folders, homes, member_folders
+from .homes import BUSY, DELAYS, HOMES, RECORDS
+from .namesakes import swap_home
+from .system import PROGRAM, read_object, read_settings, write_json
+from .units import answers, mounted_source
+from .view import View, view_of
 
 # A new home mostly waits, for the servers and for the end of leases.
 AT_ONCE = 8

@@ -5,13 +5,12 @@ import time
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-import decide
-import gluster
-import units
 from cluster_os.fstab import is_disk_missing
 from cluster_os.system import read_text
-from system import MOUNT, NAME, RUN, STATE, read_object, write_json
-from view import View, Volume, volume_of
+
+from . import decide, gluster, units
+from .system import MOUNT, NAME, RUN, STATE, read_object, write_json
+from .view import View, Volume, volume_of
 
 # The last record of the volume. Every node keeps one, so that the cluster never forgets that it has a
 # volume, even with all servers gone.

@@ -5,9 +5,10 @@ import time
 
 from cluster_os.controller import wake
 from cluster_os.system import Failure, log, run
-from node import NodeState
-from system import PROGRAM
-from view import COPIES, View
+
+from .node import NodeState
+from .system import PROGRAM
+from .view import COPIES, View
 
 FIRST_RETRY_S = 2
 MAX_RETRY_S = 60

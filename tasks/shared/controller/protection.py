@@ -3,17 +3,16 @@
 import os
 import time
 
-import decide
-import gfid_links
-import gluster
 from cluster_os.view import Values
-from heal_progress import HealProgress
-from node import NodeState
-from partner import Partner
-from sizes import Sizes
-from space import RESERVE, HomeSizes, Space, listed, space_of, write_reserve
-from system import MOUNT, NAME
-from view import View
+
+from . import decide, gfid_links, gluster
+from .heal_progress import HealProgress
+from .node import NodeState
+from .partner import Partner
+from .sizes import Sizes
+from .space import RESERVE, HomeSizes, Space, listed, space_of, write_reserve
+from .system import MOUNT, NAME
+from .view import View
 
 # Files that are being written are always a moment behind, and a returning server takes a while.
 BEHIND_S = 600

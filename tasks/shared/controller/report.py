@@ -4,19 +4,15 @@ from collections.abc import Callable
 from dataclasses import asdict
 from typing import Any
 
-import decide
-import gluster
-import group_folders
-import homes
-import leases
-import units
 from cluster_os.system import Waiting
 from cluster_os.view import Node
-from node import MOVING, NodeState, brick_folder, lacks_disk, overdue_servers, read_state
-from protection import Protection
-from space import listed
-from system import MOUNT, NAME, is_active, read_object, wait_until
-from view import COPIES, View, Volume
+
+from . import decide, gluster, group_folders, homes, leases, units
+from .node import MOVING, NodeState, brick_folder, lacks_disk, overdue_servers, read_state
+from .protection import Protection
+from .space import listed
+from .system import MOUNT, NAME, is_active, read_object, wait_until
+from .view import COPIES, View, Volume
 
 MAX_NOTES = 2
 # Of shared_replace_after. By default that gives three days, which cover a weekend.

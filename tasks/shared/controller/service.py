@@ -2,23 +2,20 @@
 
 import time
 
-import gluster
-import group_folders
-import leases
-import report
-import units
-from changes import UNCHANGED_MAX_S
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, log
 from cluster_os.view import Values
 from cluster_os.view import View as AgentView
-from node import obstacle, read_state
-from protection import Protection
-from space import write_notices
-from steps import START_BRICK, due_steps
-from submission_server import SubmissionServer
-from system import NAME, read_settings, write_users
-from view import View, Volume, view_of
+
+from . import gluster, group_folders, leases, report, units
+from .changes import UNCHANGED_MAX_S
+from .node import obstacle, read_state
+from .protection import Protection
+from .space import write_notices
+from .steps import START_BRICK, due_steps
+from .submission_server import SubmissionServer
+from .system import NAME, read_settings, write_users
+from .view import View, Volume, view_of
 
 # glusterd starts its brick by itself once it has reached its peers.
 BRICK_DELAY_S = 15

@@ -5,14 +5,15 @@ import os
 import subprocess
 from pathlib import Path
 
-import decide
 from cluster_os.background import Background
 from cluster_os.progress import size_text
 from cluster_os.view import Values
-from node import NodeState, brick_folder
-from space import RECOUNT_S, reserved_bytes
-from system import MOUNT
-from view import Size, View, Volume
+
+from . import decide
+from .node import NodeState, brick_folder
+from .space import RECOUNT_S, reserved_bytes
+from .system import MOUNT
+from .view import Size, View, Volume
 
 # For a file system that allocates inodes on demand.
 UNLIMITED_INODES = 2**40

@@ -9,8 +9,9 @@ from pathlib import Path
 from cluster_os.background import Background
 from cluster_os.progress import size_text
 from cluster_os.system import write_file
-from system import RUN
-from view import PLAIN_NAME, View, matches
+
+from .system import RUN
+from .view import PLAIN_NAME, View, matches
 
 # One file for each home above the limit, which login shells print.
 NOTICES = RUN / "notices"

@@ -5,18 +5,12 @@ from collections.abc import Callable, Iterator
 from dataclasses import asdict
 from functools import partial
 
-import decide
-import folder_times
-import gluster
-import group_folders
-import homes
-import leases
-import occupants
-import units
 from cluster_os.system import read_text, run, write_file
-from node import MOVING, REMEMBERED, NodeState, read_state
-from system import MOUNT, is_active, write_json
-from view import NO_DISK, View, Volume
+
+from . import decide, folder_times, gluster, group_folders, homes, leases, occupants, units
+from .node import MOVING, REMEMBERED, NodeState, read_state
+from .system import MOUNT, is_active, write_json
+from .view import NO_DISK, View, Volume
 
 Step = tuple[str, Callable[[], object]]
 START_BRICK = "start the brick"

@@ -20,8 +20,9 @@ from cluster_os import hand_in, submissions, wire
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import Failure, fsync
 from cluster_os.view import Values, View
-from group_folders import claim, make_folder
-from system import STATE
+
+from .group_folders import claim, make_folder
+from .system import STATE
 
 # For one student in one course. Only root can delete a submission.
 MAX_SUBMISSIONS = 500

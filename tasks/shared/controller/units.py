@@ -3,13 +3,13 @@
 import re
 from pathlib import Path
 
-import gluster
-import leases
-from changes import connections, firewall_generation, run_if_changed
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, invocation, read_text, run, succeeds
-from system import MOUNT, NAME, RUN, STATE, set_enabled, wait_until
-from view import View, Volume
+
+from . import gluster, leases
+from .changes import connections, firewall_generation, run_if_changed
+from .system import MOUNT, NAME, RUN, STATE, set_enabled, wait_until
+from .view import View, Volume
 
 MOUNT_UNIT = f"cluster-os-{NAME}.service"
 GUARD_UNIT = f"cluster-os-{NAME}-guard.service"

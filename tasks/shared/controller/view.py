@@ -7,7 +7,8 @@ from typing import Any, NamedTuple
 
 from cluster_os.system import Failure
 from cluster_os.view import View as AgentView
-from system import MOUNT, NAME
+
+from .system import MOUNT, NAME
 
 COPIES = 3
 # The state of a node that is up without the disk for its copy. As a server it counts as down.

@@ -1,10 +1,11 @@
 import json
 from types import SimpleNamespace
 
-import hooks
 import pytest
-from view import Volume
-from views import A, at, make_view
+
+from ..controller import hooks
+from ..controller.view import Volume
+from .views import A, at, make_view
 
 
 @pytest.mark.parametrize(("states", "source"), [("up up", "/brick"), ("up down", None)])

@@ -2,7 +2,7 @@
 
 import socket
 
-import changes
+from ..controller import changes
 
 
 def test_a_program_runs_again_after_a_change_or_a_quarter_of_an_hour(monkeypatch):

@@ -1,7 +1,8 @@
 from typing import Any
 
 import pytest
-from decide import (
+
+from ..controller.decide import (
     choose,
     has_quorum,
     known_volumes,
@@ -11,9 +12,9 @@ from decide import (
     rivals,
     wanted_spares,
 )
-from gluster import Health
-from report import safety
-from views import SPARE, A, B, at, make_view, server
+from ..controller.gluster import Health
+from ..controller.report import safety
+from .views import SPARE, A, B, at, make_view, server
 
 THREE = server(1, 2, 3)
 OVERDUE = {"overdue": at(3)}

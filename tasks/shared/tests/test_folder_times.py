@@ -1,14 +1,14 @@
 import os
 
-import folder_times
-from system import MOUNT
-from views import A
+from ..controller import folder_times
+from ..controller.system import MOUNT
+from .views import A
 
 
 def test_the_top_folder_and_those_that_the_healer_has_merged_are_checked(tmp_path, monkeypatch):
     brick, log = tmp_path / "brick", tmp_path / "log"
-    monkeypatch.setattr("folder_times.HEALER_LOG", log)
-    monkeypatch.setattr("folder_times.TIMES", "user.mdata")
+    monkeypatch.setattr("tasks.shared.controller.folder_times.HEALER_LOG", log)
+    monkeypatch.setattr("tasks.shared.controller.folder_times.TIMES", "user.mdata")
 
     def set_ctime(folder, seconds):
         os.setxattr(folder, "user.mdata", b"\1" + bytes(8) + seconds.to_bytes(8, "big") + bytes(40))

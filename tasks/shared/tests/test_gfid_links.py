@@ -2,12 +2,12 @@ import os
 import time
 from uuid import UUID
 
-import gfid_links
-from views import A
+from ..controller import gfid_links
+from .views import A
 
 
 def test_only_an_old_file_of_the_brick_without_a_link_gets_one(tmp_path, monkeypatch):
-    monkeypatch.setattr("gfid_links.GFID", "user.gfid")
+    monkeypatch.setattr("tasks.shared.controller.gfid_links.GFID", "user.gfid")
     brick, outside = tmp_path / "brick", tmp_path / "outside"
     for folder in (brick / ".glusterfs/indices", brick / "home", outside):
         folder.mkdir(parents=True)
@@ -35,7 +35,7 @@ def test_a_heal_has_stalled_after_a_minute_without_a_new_low():
 
 def test_a_brick_is_scanned_once_after_each_start_when_its_files_are_old_enough(monkeypatch):
     scans = []
-    monkeypatch.setattr("gfid_links.repair", scans.append)
+    monkeypatch.setattr("tasks.shared.controller.gfid_links.repair", scans.append)
     relinker = gfid_links.Relinker()
     for at, pid in enumerate(["7", "7", "7", "7", "", "", "", "9", "9", "9", "9"]):
         relinker.update(f"at {at}", pid, False, 20.0 * at)

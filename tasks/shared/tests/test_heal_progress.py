@@ -1,6 +1,6 @@
-import heal_queue
-from heal_progress import Countdown, filling_note, queue_note
-from view import Size
+from ..controller import heal_queue
+from ..controller.heal_progress import Countdown, filling_note, queue_note
+from ..controller.view import Size
 
 
 def test_the_estimate_starts_when_the_queue_shrinks(tmp_path, monkeypatch):

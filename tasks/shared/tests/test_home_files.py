@@ -1,6 +1,6 @@
 from pathlib import Path
 
-from home_files import place, stage
+from ..controller.home_files import place, stage
 
 
 def test_homes_merge_by_top_level_entries_and_keep_every_file_and_key(tmp_path: Path) -> None:

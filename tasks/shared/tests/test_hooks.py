@@ -1,6 +1,7 @@
-import hooks
 import pytest
 from cluster_os.system import Failure
+
+from ..controller import hooks
 
 
 def test_a_needed_server_refuses_maintenance_but_may_leave_once_healed(monkeypatch, capsys):

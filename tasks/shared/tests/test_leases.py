@@ -3,9 +3,10 @@
 import os
 import re
 
-import leases
 import pytest
-from views import agent_view
+
+from ..controller import leases
+from .views import agent_view
 
 WAITS = {"volume": None, "folder_wait_ms": 300}
 EARLIER_RELEASE = {"volume": None}

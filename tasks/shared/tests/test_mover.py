@@ -4,11 +4,11 @@ import errno
 import os
 import threading
 
-import homes
-import mover
 import pytest
-from system import read_object
-from views import make_view
+
+from ..controller import homes, mover
+from ..controller.system import read_object
+from .views import make_view
 
 
 @pytest.fixture
@@ -19,21 +19,23 @@ def view(monkeypatch, tmp_path):
         (tmp_path / "accounts" / name).touch()
     lines = [f"{k}:x:{v}:{v}::/shared/home/{k}:/bin/sh\n" for k, v in users.items()]
     (tmp_path / "passwd").write_text("".join(lines))
-    monkeypatch.setattr("homes.ACCOUNTS", tmp_path / "accounts")
-    monkeypatch.setattr("homes.PASSWD", tmp_path / "passwd")
-    monkeypatch.setattr("homes.read_settings", dict)
+    monkeypatch.setattr("tasks.shared.controller.homes.ACCOUNTS", tmp_path / "accounts")
+    monkeypatch.setattr("tasks.shared.controller.homes.PASSWD", tmp_path / "passwd")
+    monkeypatch.setattr("tasks.shared.controller.homes.read_settings", dict)
     for name in ("RECORDS", "DELAYS"):
         for module in (homes, mover):
             monkeypatch.setattr(module, name, tmp_path / name)
-    monkeypatch.setattr("mover.swap_home", lambda *_: None)
+    monkeypatch.setattr("tasks.shared.controller.mover.swap_home", lambda *_: None)
     return make_view("up", {}, users=users)
 
 
 def test_a_class_gets_its_homes_several_at_a_time_and_is_recorded_in_batches(view, monkeypatch):
     together, writes = threading.Barrier(mover.AT_ONCE, timeout=60), []
     write = homes.write_json
-    monkeypatch.setattr("homes.make_home", lambda *_: together.wait())
-    monkeypatch.setattr("homes.write_json", lambda *args: writes.append(write(*args)))
+    monkeypatch.setattr("tasks.shared.controller.homes.make_home", lambda *_: together.wait())
+    monkeypatch.setattr(
+        "tasks.shared.controller.homes.write_json", lambda *args: writes.append(write(*args))
+    )
     mover.Mover("n1").visit(view, "volume", homes.due(view.users, "volume"))
     assert homes.due(view.users, "volume") == []
     assert len(writes) == 2
@@ -48,7 +50,7 @@ def test_a_home_that_fails_while_the_volume_heals_is_soon_tried_again(view, monk
             if now[0] < 10:
                 raise OSError(errno.ENOTCONN, os.strerror(errno.ENOTCONN))
 
-    monkeypatch.setattr("homes.make_home", make_home)
+    monkeypatch.setattr("tasks.shared.controller.homes.make_home", make_home)
     monkeypatch.setattr("time.monotonic", lambda: now[0])
     own, delays = mover.Mover("n1"), []
     for now[0] in range(0, 20, 2):

@@ -1,7 +1,7 @@
 import os
 from pathlib import Path
 
-from namesakes import swap_home
+from ..controller.namesakes import swap_home
 
 
 def test_a_home_is_set_aside_only_for_a_namesake_and_returns_with_its_owner(tmp_path: Path) -> None:

@@ -3,8 +3,9 @@
 import os
 from pathlib import Path
 
-import occupants
 import pytest
+
+from ..controller import occupants
 
 MOUNTED = "40 30 0:77 / /shared rw - fuse.glusterfs server:shared rw\n"
 

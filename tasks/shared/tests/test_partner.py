@@ -2,9 +2,10 @@
 
 from types import SimpleNamespace
 
-import partner
 import pytest
-from view import Report
+
+from ..controller import partner
+from ..controller.view import Report
 
 
 @pytest.mark.parametrize(

@@ -5,9 +5,10 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-import report
 from cluster_os.system import Waiting
-from views import make_view
+
+from ..controller import report
+from .views import make_view
 
 SIGNS = ["USERS", "ACCOUNTS", "MOUNTED", "PREPARED", "group_folders.DONE", "RECORDS"]
 
@@ -17,9 +18,9 @@ def test_new_work_is_progress_until_it_stalls(
     changed: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     for name in [*SIGNS, "DELAYS"]:
-        monkeypatch.setattr(f"homes.{name}", tmp_path / name)
+        monkeypatch.setattr(f"tasks.shared.controller.homes.{name}", tmp_path / name)
     for name in ("is_mounted", "answers"):
-        monkeypatch.setattr(f"units.{name}", lambda: True)
+        monkeypatch.setattr(f"tasks.shared.controller.units.{name}", lambda: True)
     view = replace(make_view("up", {}), nfs="server:/export")
     (tmp_path / changed).write_text("{}")
     with pytest.raises(Waiting, match="making the homes"):

@@ -6,10 +6,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import service
 from cluster_os.system import Failure
-from system import read_settings
-from views import agent_view, make_view, server
+
+from ..controller import service
+from ..controller.system import read_settings
+from .views import agent_view, make_view, server
 
 
 @dataclass
@@ -35,16 +36,19 @@ class Machine:
 def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Machine:
     own = Machine()
     (tmp_path / "view.json").write_text('{"homes": true}')
-    monkeypatch.setattr("system.SETTINGS", tmp_path / "view.json")
-    monkeypatch.setattr("system.USERS", tmp_path / "users.json")
-    monkeypatch.setattr("group_folders.HANDOUTS", tmp_path / "handouts")
-    monkeypatch.setattr("leases.WAITING", tmp_path / "waiting.json")
-    monkeypatch.setattr("leases.LEASE_UNTIL", tmp_path / "lease-until")
+    monkeypatch.setattr("tasks.shared.controller.system.SETTINGS", tmp_path / "view.json")
+    monkeypatch.setattr("tasks.shared.controller.system.USERS", tmp_path / "users.json")
+    monkeypatch.setattr("tasks.shared.controller.group_folders.HANDOUTS", tmp_path / "handouts")
+    monkeypatch.setattr("tasks.shared.controller.leases.WAITING", tmp_path / "waiting.json")
+    monkeypatch.setattr("tasks.shared.controller.leases.LEASE_UNTIL", tmp_path / "lease-until")
     monkeypatch.setattr("time.monotonic", lambda: own.now)
-    monkeypatch.setattr("service.load", lambda _: (make_view("up", {}), ""))
-    monkeypatch.setattr("service.due_steps", lambda _: [(s, partial(own.take, s)) for s in own.due])
-    monkeypatch.setattr("report.why_not_ready", lambda _: "")
-    monkeypatch.setattr("report.published", lambda *_: {})
+    monkeypatch.setattr("tasks.shared.controller.service.load", lambda _: (make_view("up", {}), ""))
+    monkeypatch.setattr(
+        "tasks.shared.controller.service.due_steps",
+        lambda _: [(s, partial(own.take, s)) for s in own.due],
+    )
+    monkeypatch.setattr("tasks.shared.controller.report.why_not_ready", lambda _: "")
+    monkeypatch.setattr("tasks.shared.controller.report.published", lambda *_: {})
     return own
 
 

@@ -1,12 +1,12 @@
 import os
 
-import gluster
-import heal_queue
 import pytest
-from sizes import count, room_on, with_headroom
-from test_decide import OVERDUE, change
-from view import Size, Volume
-from views import SPARE, A, at, server
+
+from ..controller import gluster, heal_queue
+from ..controller.sizes import count, room_on, with_headroom
+from ..controller.view import Size, Volume
+from .test_decide import OVERDUE, change
+from .views import SPARE, A, at, server
 
 LARGE = server(1, 2, 3) | {"need": [500, 9000], "disk_mib": 2000}
 
@@ -74,8 +74,10 @@ def test_a_large_heal_is_counted_in_the_index_without_a_crawl(tmp_path, monkeypa
     for number in range(2000):
         (index / str(number)).touch()
     local = gluster.Local(Volume(A, 1, servers), dict.fromkeys(servers, str(tmp_path)), {})
-    monkeypatch.setattr("gluster.read_local", lambda: local)
-    monkeypatch.setattr("gluster.read_settings", lambda: {"address": servers[0]})
+    monkeypatch.setattr("tasks.shared.controller.gluster.read_local", lambda: local)
+    monkeypatch.setattr(
+        "tasks.shared.controller.gluster.read_settings", lambda: {"address": servers[0]}
+    )
     assert gluster.health() == gluster.Health(servers, 2000, 0)
 
 
@@ -84,9 +86,13 @@ def test_a_new_copy_is_not_whole_while_files_were_queued_during_the_query(tmp_pa
     index.mkdir(parents=True)
     (index / f"xattrop-{A}").touch()
     local = gluster.Local(Volume(A, 1, servers, servers[1:]), {servers[0]: str(tmp_path)}, {})
-    monkeypatch.setattr("gluster.read_local", lambda: local)
-    monkeypatch.setattr("gluster.read_settings", lambda: {"address": servers[0]})
-    monkeypatch.setattr("gluster.run", lambda *_, **__: (index / A).touch() or "")
+    monkeypatch.setattr("tasks.shared.controller.gluster.read_local", lambda: local)
+    monkeypatch.setattr(
+        "tasks.shared.controller.gluster.read_settings", lambda: {"address": servers[0]}
+    )
+    monkeypatch.setattr(
+        "tasks.shared.controller.gluster.run", lambda *_, **__: (index / A).touch() or ""
+    )
     assert gluster.health().pending == 1
 
 
@@ -105,7 +111,7 @@ def test_a_scan_is_remembered_until_the_bricks_change(tmp_path, monkeypatch):
     def scan(version, servers, filling=()):
         return heal_queue.Scan(Volume(A, version, servers, filling), str(tmp_path), ("0", "1"))
 
-    monkeypatch.setattr("heal_queue.SCANNED", tmp_path / "scanned")
+    monkeypatch.setattr("tasks.shared.controller.heal_queue.SCANNED", tmp_path / "scanned")
     assert not scan(1, at(1, 2), at(2)).is_done()
     scan(1, at(1, 2), at(2)).run()
     assert scan(1, at(1, 2), at(2)).is_done() and scan(2, at(1, 2)).is_done()

@@ -9,11 +9,12 @@ import tempfile
 from pathlib import Path
 
 import pytest
-import submission_server
 from cluster_os import hand_in, submissions
 from cluster_os.submissions import submit, submit_path, work_of
 from cluster_os.system import Failure
 from cluster_os.view import Node, View
+
+from ..controller import submission_server
 
 pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="submissions belong to root")
 ME = pwd.getpwuid(0)

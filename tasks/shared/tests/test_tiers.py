@@ -1,8 +1,8 @@
 from dataclasses import replace
 
-from decide import applicants, is_founder
-from view import View, view_of
-from views import SETTINGS, SPARE, agent_view, at, server
+from ..controller.decide import applicants, is_founder
+from ..controller.view import View, view_of
+from .views import SETTINGS, SPARE, agent_view, at, server
 
 
 def with_tiers(tiers: list[int], published: dict) -> View:

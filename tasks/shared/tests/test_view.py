@@ -1,8 +1,9 @@
 import pytest
 from cluster_os.system import Failure
-from decide import known_volumes
-from units import mount_settings
-from views import make_view, server
+
+from ..controller.decide import known_volumes
+from ..controller.units import mount_settings
+from .views import make_view, server
 
 
 def test_malformed_values_of_other_nodes_are_dropped() -> None:

@@ -4,7 +4,8 @@ from typing import Any
 
 from cluster_os.view import Node, Values
 from cluster_os.view import View as AgentView
-from view import View, view_of
+
+from ..controller.view import View, view_of
 
 A, B = ("xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx".replace("x", digit) for digit in "ab")
 SPARE = {"volume": None, "spare": "/srv/x/brick-1"}

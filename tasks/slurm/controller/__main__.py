@@ -3,8 +3,8 @@
 import os
 import sys
 
-import ends
-from service import Slurm
+from . import ends
+from .service import Slurm
 
 os.environ.update(LC_ALL="C", PATH="/usr/sbin:/usr/bin:/sbin:/bin")
 match sys.argv[1:]:

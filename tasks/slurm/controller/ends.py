@@ -11,8 +11,9 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import slurm
 from cluster_os.system import Failure, log, read_text, run
+
+from . import slurm
 
 # As in remove-job-tmp.j2. A line is such as `7 0 1798605011 3:0`.
 FIELDS = "JobID,RestartCnt,StartTime,exit_code"

@@ -13,11 +13,12 @@ from contextlib import closing, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-import slurm
 from cluster_os.progress import size_text
 from cluster_os.system import Failure, log, read_json, write_file
-from job_processes import job_of, only_job_of, owners
-from writes import MAX_FILES, Write, Writes
+
+from . import slurm
+from .job_processes import job_of, only_job_of, owners
+from .writes import MAX_FILES, Write, Writes
 
 # The last job that was stopped here.
 STOPPED = Path("/var/lib/slurm/stopped-v1.json")

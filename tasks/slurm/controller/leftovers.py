@@ -11,7 +11,8 @@ from functools import partial
 from pathlib import Path
 
 from cluster_os.system import ACCOUNTS, read_text, succeeds
-from job_processes import owners
+
+from .job_processes import owners
 
 FOLDERS = (Path("/dev/shm"), Path("/dev/mqueue"))
 # By their table in /proc/sysvipc: the option of ipcrm.

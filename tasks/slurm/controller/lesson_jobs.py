@@ -7,9 +7,10 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass
 
-import slurm
 from cluster_os.system import Failure
-from timetable import Period
+
+from . import slurm
+from .timetable import Period
 
 # As the hub names its jobs.
 NOTEBOOK = "jupyter"

@@ -4,10 +4,11 @@ a new leader needs the playbook on the other nodes."""
 import time
 from pathlib import Path
 
-import slurm
 from cluster_os import live
 from cluster_os.system import invocation, log, run, succeeds, write_file
 from cluster_os.view import Node, View
+
+from . import slurm
 
 # Every node has it, as slurmctld's unit reads it when the node becomes the leader.
 ABSENT = Path("/etc/slurm/absent-nodes")

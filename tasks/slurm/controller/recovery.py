@@ -6,9 +6,10 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import slurm
 from cluster_os.system import Failure, log, read_text, run, write_file
-from slurm import SPOOL, NodeState
+
+from . import slurm
+from .slurm import SPOOL, NodeState
 
 # The reasons that SLURM 24.11 gives by itself. Any other is an operator's.
 BY_SLURM = re.compile(

@@ -7,9 +7,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-import slurm
 from cluster_os.system import Failure, log
-from timetable import PREFIX, Period
+
+from . import slurm
+from .timetable import PREFIX, Period
 
 # FLEX: SLURM would otherwise kill the notebooks at the lesson's end.
 LESSON_FLAGS = "IGNORE_JOBS,NO_HOLD_JOBS_AFTER,FLEX"

@@ -7,17 +7,15 @@ from contextlib import contextmanager
 from datetime import datetime, tzinfo
 from pathlib import Path
 
-import lesson_jobs
-import reservations
-import slurm
-import timetable
 from cluster_os import live
 from cluster_os.system import Failure, invocation, read_json, read_text, write_file
 from cluster_os.times import local_zone
 from cluster_os.view import Values, View
-from lesson_jobs import members_of
-from slurm import NodeState
-from timetable import Period
+
+from . import lesson_jobs, reservations, slurm, timetable
+from .lesson_jobs import members_of
+from .slurm import NodeState
+from .timetable import Period
 
 # Next week's reservation exists before this week's begins, so no job can run into it.
 RESERVE_S = 8 * 86400

@@ -12,8 +12,9 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import slurm
 from cluster_os.system import Failure, run
+
+from . import slurm
 
 JOB_STATE = Path("/var/lib/slurm/slurmctld/job_state")
 # With SLURM's 5 s between saves of the queue, and 2 s for the copy, this is within the 10 s of

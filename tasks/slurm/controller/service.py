@@ -7,22 +7,17 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import cpus
-import ends
-import fill_guard
-import job_processes
-import leftovers
-import slurm
-import watch
 from cluster_os.controller import Controller
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
-from members import RESIZING, AbsentNodes, Registration
-from recovery import BY_SLURM, Recovery, resume_command
-from rooms import Rooms
-from saver import Saver
-from slurm import NodeState
+
+from . import cpus, ends, fill_guard, job_processes, leftovers, slurm, watch
+from .members import RESIZING, AbsentNodes, Registration
+from .recovery import BY_SLURM, Recovery, resume_command
+from .rooms import Rooms
+from .saver import Saver
+from .slurm import NodeState
 
 ETC = Path("/etc/slurm")
 UNITS = ("munge", "slurmd")

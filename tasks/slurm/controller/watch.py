@@ -5,9 +5,10 @@ import json
 import re
 from dataclasses import dataclass
 
-import slurm
 from cluster_os.view import Values
-from slurm import NodeState
+
+from . import slurm
+from .slurm import NodeState
 
 # Of the 8 KiB that a node may publish.
 MAX_OUT_BYTES = 6000

@@ -1,12 +1,10 @@
 """Which line check_conf.py blames. test/lab/slips.test.ts runs it with SLURM's own programs."""
 
-import sys
 from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).parent.parent))
-import check_conf  # noqa: E402
+from .. import check_conf
 
 WORKING = ["ClusterName=cluster", "MaxNodeCount=1024"]
 

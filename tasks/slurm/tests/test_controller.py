@@ -2,14 +2,12 @@
 
 import json
 
-import ends
 import pytest
-import recovery
-import service
-import watch
 from cluster_os.system import Failure
-from slurm import NodeState, parse_nodes
-from watch import Job
+
+from ..controller import ends, recovery, service, watch
+from ..controller.slurm import NodeState, parse_nodes
+from ..controller.watch import Job
 
 IDLE = NodeState("a", frozenset({"IDLE"}), "")
 
@@ -55,9 +53,11 @@ class Node:
         self.now, self.obstacle, self.updates = 0, "", []
         self.recovery = recovery.Recovery()
         monkeypatch.setattr("time.monotonic", lambda: self.now)
-        monkeypatch.setattr("recovery.DRAINED", tmp_path / "drained")
-        monkeypatch.setattr("recovery.obstacle", lambda _: self.obstacle)
-        monkeypatch.setattr("slurm.update_node", lambda _, *words: self.updates.append(words))
+        monkeypatch.setattr("tasks.slurm.controller.recovery.DRAINED", tmp_path / "drained")
+        monkeypatch.setattr("tasks.slurm.controller.recovery.obstacle", lambda _: self.obstacle)
+        monkeypatch.setattr(
+            "tasks.slurm.controller.slurm.update_node", lambda _, *words: self.updates.append(words)
+        )
 
     def seconds_until_return(self):
         began = self.now

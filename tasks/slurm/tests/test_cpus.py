@@ -1,6 +1,7 @@
-import cpus
 import pytest
 from cluster_os.view import Node, View
+
+from ..controller import cpus
 
 LEVELS = ["x86_64_v2", "x86_64_v3", "x86_64_v4"]
 

@@ -4,8 +4,9 @@ import os
 from contextlib import closing
 
 import pytest
-from fill_guard import GIB, Space, Writer
-from writes import Writes
+
+from ..controller.fill_guard import GIB, Space, Writer
+from ..controller.writes import Writes
 
 
 @pytest.mark.parametrize(

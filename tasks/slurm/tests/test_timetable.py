@@ -6,9 +6,10 @@ from datetime import datetime
 from zoneinfo import ZoneInfo
 
 import pytest
-from lesson_jobs import Job, changes_for, minutes_of
-from rooms import gap_lines
-from timetable import periods_of, weekdays
+
+from ..controller.lesson_jobs import Job, changes_for, minutes_of
+from ..controller.rooms import gap_lines
+from ..controller.timetable import periods_of, weekdays
 
 ZONE = ZoneInfo("Europe/Berlin")
 GROUPS = {"all": frozenset("ab"), "room": frozenset("a"), "annex": frozenset("b")}

@@ -4,10 +4,11 @@ import os
 import sys
 from argparse import ArgumentParser
 
-import disks
 from cluster_os.system import Failure
-from record import Record
-from service import System
+
+from . import disks
+from .record import Record
+from .service import System
 
 os.environ["PATH"] = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 parser = ArgumentParser()

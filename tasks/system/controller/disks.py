@@ -13,12 +13,12 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import asdict
 from pathlib import Path
 
-import devices
-import move
 from cluster_os import fstab
 from cluster_os.retained import used_bytes
 from cluster_os.system import Failure, log, read_json, run, succeeds, write_file
 from cluster_os.view import Values, View, read_view
+
+from . import devices, move
 
 RUN = move.NEW.parent
 # How to put the node back into service. It exists from the start of a move until that is done.

@@ -10,7 +10,8 @@ from pathlib import Path
 from cluster_os import fstab
 from cluster_os.retained import used_bytes
 from cluster_os.system import Failure, log, read_text, run, succeeds, write_file
-from devices import MIB, UNFINISHED
+
+from .devices import MIB, UNFINISHED
 
 NEW = Path("/run/cluster-os-system/new-disk")
 PROGRESS_S = 15

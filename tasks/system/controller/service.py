@@ -6,18 +6,17 @@ import traceback
 from collections.abc import Callable
 from contextlib import suppress
 
-import apt
-import clock
-import disks
 from cluster_os import site_proxy
 from cluster_os.controller import Controller, wake
 from cluster_os.system import Failure, succeeds
 from cluster_os.view import Values, View
 from cluster_os.wire import PeerListener
-from proxy import PORT, Proxy
-from record import Record
-from schedule import DAY_S, HOUR_S, Run, due_run, number, others
-from update import Update, has_fallen_back, needs_reboot
+
+from . import apt, clock, disks
+from .proxy import PORT, Proxy
+from .record import Record
+from .schedule import DAY_S, HOUR_S, Run, due_run, number, others
+from .update import Update, has_fallen_back, needs_reboot
 
 PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in", "turn_request")
 

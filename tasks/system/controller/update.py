@@ -10,14 +10,14 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-import apt
-import boot
 from cluster_os.controller import wake
 from cluster_os.system import Failure, log, read_text, run, succeeds
 from cluster_os.view import View
-from proxy import proxy_url
-from record import STATE, Record
-from schedule import BUSY, Run, due_run, number, obstacle, others
+
+from . import apt, boot
+from .proxy import proxy_url
+from .record import STATE, Record
+from .schedule import BUSY, Run, due_run, number, obstacle, others
 
 # A boot removes it.
 BEFORE_REBOOT = Path("/run/cluster-os-system/rebooting")

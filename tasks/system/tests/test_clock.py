@@ -1,9 +1,10 @@
 import os
 import time
 
-import clock
 import pytest
 from cluster_os.view import Node, View
+
+from ..controller import clock
 
 NODES = {name: Node(name, name, f"10.1.0.{at}") for at, name in enumerate("abcd", 1)}
 VIEW = View(NODES["b"], NODES)

@@ -4,12 +4,11 @@ import json
 import os
 from pathlib import Path
 
-import devices
-import disks
-import move
 import pytest
 from cluster_os import fstab
 from cluster_os.system import Failure, run
+
+from ..controller import devices, disks, move
 
 SIZE = 64 * 2**20
 

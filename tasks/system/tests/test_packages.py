@@ -7,11 +7,11 @@ import threading
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 
-import apt
-import boot
 import pytest
 from cluster_os.system import Failure
-from proxy import HOSTS_S, Proxy
+
+from ..controller import apt, boot
+from ..controller.proxy import HOSTS_S, Proxy
 
 
 def test_security_updates_are_counted_by_their_origin():
@@ -91,7 +91,7 @@ def test_the_proxy_tunnels_to_its_archive_only(ports):
 
 def test_the_proxy_asks_apt_again_only_for_an_unknown_archive_or_after_a_while(monkeypatch):
     sources, asked, now = {"http://a"}, [], [1000.0]
-    monkeypatch.setattr("proxy.time.monotonic", lambda: now[0])
+    monkeypatch.setattr("tasks.system.controller.proxy.time.monotonic", lambda: now[0])
 
     def hosts():
         asked.append(now[0])

@@ -3,9 +3,10 @@ from datetime import datetime, timezone
 import pytest
 from cluster_os.system import Failure
 from cluster_os.view import Node, View
-from record import Record
-from schedule import Run, due_run, obstacle
-from service import is_due, status_of
+
+from ..controller.record import Record
+from ..controller.schedule import Run, due_run, obstacle
+from ..controller.service import is_due, status_of
 
 
 def at(text):

@@ -1,11 +1,12 @@
 import os
 
 import pytest
-import record
 from cluster_os.view import Node, View
-from record import Record
-from schedule import Run
-from update import Update
+
+from ..controller import record
+from ..controller.record import Record
+from ..controller.schedule import Run
+from ..controller.update import Update
 
 
 @pytest.fixture(autouse=True)
@@ -44,6 +45,6 @@ def test_the_turn_outlasts_a_reboot_and_ends_with_the_update(end):
 
 @pytest.mark.parametrize("is_changed", [False, True])
 def test_after_a_failure_only_an_unchanged_node_returns_to_service(monkeypatch, is_changed):
-    monkeypatch.setattr("update.run", lambda *_, **__: "")
+    monkeypatch.setattr("tasks.system.controller.update.run", lambda *_, **__: "")
     Update(Record(held=True, is_changed=is_changed), None).end("failed", "apt")
     assert Record.load().held == is_changed

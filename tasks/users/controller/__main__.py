@@ -7,7 +7,8 @@ from pathlib import Path
 
 from cluster_os import wire
 from cluster_os.system import NOT_HERE, Failure, read_json, write_file
-from service import SOCKET, Logins
+
+from .service import SOCKET, Logins
 
 
 def exchange(records: object) -> object:

@@ -5,9 +5,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from changes import Change, Changes, command, file, has_text, put
 from cluster_os.system import invocation, run
-from survey import User
+
+from .changes import Change, Changes, command, file, has_text, put
+from .survey import User
 
 Settings = dict[str, Any]
 # Not in the homes: users keep their own authorized_keys, and root writes nothing where they can.

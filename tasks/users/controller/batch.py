@@ -2,9 +2,10 @@
 
 import re
 
-import survey
 from cluster_os.system import log, read_text, succeeds, write_file
-from survey import Survey, User
+
+from . import survey
+from .survey import Survey, User
 
 # systemd-sysusers refuses other names, and reads these characters as syntax.
 NAME = re.compile(r"[a-z][a-z0-9_-]{0,30}")

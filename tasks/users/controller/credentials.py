@@ -5,8 +5,9 @@ import re
 from base64 import b64decode
 
 from cluster_os.system import Failure, succeeds
-from guessable import weakness
-from store import HASH, SSH_KEY
+
+from .guessable import weakness
+from .store import HASH, SSH_KEY
 
 MIN_PASSWORD = 8
 MAX_PASSWORD_BYTES = 256

@@ -7,10 +7,11 @@ import threading
 from collections.abc import Callable
 from pathlib import Path
 
-from accounts import Account
 from cluster_os.system import log, read_json, read_text, run, succeeds, write_file
-from reset_links import link_in
-from store import HASH, Store
+
+from .accounts import Account
+from .reset_links import link_in
+from .store import HASH, Store
 
 STATE = Path("/var/lib/cluster-os-logins")
 # By user: the account's `key`, and the `hashes` that this program may have left in /etc/shadow.

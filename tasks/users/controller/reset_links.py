@@ -10,8 +10,8 @@ import time
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from accounts import Account, digest
-from store import Record
+from .accounts import Account, digest
+from .store import Record
 
 VALID_S = 3 * 86400
 STORED = re.compile(r"\$link\$1\$(\d{1,12})\$([0-9a-f]{32})")

@@ -8,18 +8,16 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import access
-import host_trust
-import machine
-import sync
-from accounts import Account, digest, links_report
 from cluster_os import wire
 from cluster_os.controller import Controller, wake
 from cluster_os.system import Failure, log, read_json, write_file
 from cluster_os.view import Node, Values, View, known_fields
-from credentials import hash_of, ssh_key_of
-from reset_links import VALID_S, link_in, new_link, resets_report, state_of
-from store import Store
+
+from . import access, host_trust, machine, sync
+from .accounts import Account, digest, links_report
+from .credentials import hash_of, ssh_key_of
+from .reset_links import VALID_S, link_in, new_link, resets_report, state_of
+from .store import Store
 
 PORT = 646
 SOCKET = Path("/run/cluster-os-logins/root.sock")

@@ -4,12 +4,12 @@ the playbook for a dry run or a run by hand. Every step can be repeated after an
 from collections.abc import Callable
 from functools import partial
 
-import access
-import batch
-from access import Settings
-from changes import Change, Changes, command, file
 from cluster_os.system import ACCOUNTS, Failure, fsync, run
-from survey import Survey, User, home_moves, rows_of
+
+from . import access, batch
+from .access import Settings
+from .changes import Change, Changes, command, file
+from .survey import Survey, User, home_moves, rows_of
 
 SHARED_HOMES = "/shared/home"
 

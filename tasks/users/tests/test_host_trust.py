@@ -1,6 +1,7 @@
-import host_trust
 import pytest
 from cluster_os.view import Node
+
+from ..controller import host_trust
 
 KEY = "ssh-ed25519 " + "A" * 68
 

@@ -1,18 +1,19 @@
 from dataclasses import replace
 
 import pytest
-from accounts import Account, digest
 from cluster_os.system import Failure
-from credentials import hash_of, ssh_key_of
-from reset_links import new_link, resets_report
-from service import Logins
+
+from ..controller.accounts import Account, digest
+from ..controller.credentials import hash_of, ssh_key_of
+from ..controller.reset_links import new_link, resets_report
+from ..controller.service import Logins
 
 ANN = Account("ann", 2000, invitation=f"1:{2**33}:{digest('token')}")
 
 
 @pytest.fixture
 def logins(tmp_path, monkeypatch):
-    monkeypatch.setattr("machine.STATE", tmp_path)
+    monkeypatch.setattr("tasks.users.controller.machine.STATE", tmp_path)
     return Logins()
 
 

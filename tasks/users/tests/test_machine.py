@@ -1,9 +1,10 @@
 from dataclasses import replace
 
-import machine
 import pytest
-from accounts import Account
-from store import Store
+
+from ..controller import machine
+from ..controller.accounts import Account
+from ..controller.store import Store
 
 FIRST, OWN, RESET = ("$y$" + letter * 30 for letter in "abc")
 ANN = Account("ann", 2000, FIRST)

@@ -1,7 +1,8 @@
 import time
 
 import pytest
-from store import KEEP_UNUSED_S, Store
+
+from ..controller.store import KEEP_UNUSED_S, Store
 
 OLD, NEW = "$6$" + "b" * 30, "$6$" + "a" * 30
 

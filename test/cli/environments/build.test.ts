@@ -96,7 +96,6 @@ for (const [dependencies, message] of FAILURES) {
 
 const INSTALL = `import json, sys
 from pathlib import Path
-sys.path.append("../lib")
 from controller.pip_section import PipSection
 prefix, cache = map(Path, sys.argv[1:])
 section = PipSection(json.load(sys.stdin), ["c/noarch/python-3.11.0-0.conda", "c/noarch/pip-20.3-0.conda"])
@@ -108,7 +107,12 @@ function installPip(file: string) {
   execFileSync('/usr/bin/python3', ['-m', 'venv', '--without-pip', prefix])
   const input = JSON.stringify(readRecipe(file, { replacements: [], cuda: '', note: () => {} }))
   const words = ['-Bc', INSTALL, prefix, join(CACHE_HOME, 'cluster-os/environments')]
-  const options = { cwd: join(ROOT, 'tasks/environments'), input, encoding: 'utf8' } as const
+  const options = {
+    cwd: join(ROOT, 'tasks/environments'),
+    env: { ...process.env, PYTHONPATH: '../lib' },
+    input,
+    encoding: 'utf8',
+  } as const
   const output = execFileSync('/usr/bin/python3', words, { ...options, stdio: 'pipe' })
   return {
     lock: output.split('\n').filter((line) => line.startsWith('# pip ')),

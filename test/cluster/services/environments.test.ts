@@ -14,13 +14,16 @@ const IMAGE = 'c'.repeat(64)
 /** The statements see `given`, and leave `result`. */
 function evaluate(statements: string, given: unknown = null): unknown {
   const program = `import json, sys
-sys.path.append("../lib")
 from controller.cluster import Peer
 from controller.report import *
 given = json.load(sys.stdin)
 ${statements}
 print(json.dumps(result))`
-  const options = { cwd: ROLE, input: JSON.stringify(given) }
+  const options = {
+    cwd: ROLE,
+    env: { ...process.env, PYTHONPATH: '../lib' },
+    input: JSON.stringify(given),
+  }
   return JSON.parse(execFileSync('python3', ['-B', '-c', program], options).toString())
 }
 

@@ -18,8 +18,12 @@ test.after(() => fs.rmSync(top, { recursive: true }))
 /** Runs Python with the role's modules, and `root` as a path. */
 function python(root: string, code: string): string {
   const start =
-    'import caches, environment, pathlib, sys; sys.path.append("../lib"); root = pathlib.Path(sys.argv[1])'
-  const options = { cwd: ROLE, encoding: 'utf8' } as const
+    'from controller import caches, environment; import pathlib, sys; root = pathlib.Path(sys.argv[1])'
+  const options = {
+    cwd: ROLE,
+    env: { ...process.env, PYTHONPATH: '../lib' },
+    encoding: 'utf8',
+  } as const
   return execFileSync('/usr/bin/python3', ['-Bc', `${start}\n${code}`, root], options).trim()
 }
 
@@ -41,7 +45,7 @@ test('status says what waits and why, until the environment is there', () => {
   const root = join(top, 'status')
   const paths = 'environment.REPORT = environment.SERVICE = root'
   const published = () =>
-    python(root, `${paths}; import controller; print(controller.Tools().values(None))`)
+    python(root, `${paths}; from controller.service import Tools; print(Tools().values(None))`)
   assert.match(published(), /compilers work; conda.* wait for the role environments/)
   write(root, JSON.stringify({ tools: { failed: true, note: 'no route' } }))
   assert.match(published(), /role\.tools \(no route\); without internet, add it as a packed file/)

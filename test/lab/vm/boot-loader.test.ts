@@ -30,7 +30,7 @@ test.before(async () => {
   ]
   await $`mmdebstrap --variant=apt ${options} trixie ${root} ${mirror}`
   await $`cd ${root} && mkdir -p etc/cloud/cloud.cfg.d usr/lib/cluster-os-image etc/systemd/system/serial-getty@.service.d
-    cp -r ${ROOT}/tasks/system/controller opt/; cp -r ${ROOT}/tasks/lib/cluster_os opt/controller/
+    cp -r ${ROOT}/tasks/system/controller opt/; cp -r ${ROOT}/tasks/lib/cluster_os opt/
     printf '[Service]\\nExecStart=\\nExecStart=/sbin/agetty -n -l /bin/sh %%I\\n' >etc/systemd/system/serial-getty@.service.d/shell.conf`
   await $`${ROOT}/images/base/debian-disk ${root} ${disk}`
 })
@@ -57,7 +57,8 @@ async function session(firmware: Firmware, ...commands: string[]): Promise<strin
   return /BOOT_IMAGE=(\S+)/.exec(printed)?.[1] ?? ''
 }
 
-const python = (code: string): string => `cd /opt/controller && python3 -c "import boot; ${code}"`
+const python = (code: string): string =>
+  `cd /opt && python3 -c "from controller import boot; ${code}"`
 const copy = (file: string): string => `ln -f /boot/${file}-$(uname -r) /boot/${file}-${NEW}`
 const BROKEN_INITRAMFS = `cd /tmp && to=/boot/initrd.img-${NEW} && cp /bin/false init &&
   cp /initrd.img $to && truncate -s %4 $to && echo init | cpio -o -H newc >>$to`

@@ -7,11 +7,11 @@ import sys
 import urllib.parse
 from pathlib import Path
 
-from cluster_os.system import log
+from cluster_os.system import Refusal, log
 
 from ..common import INFO
 from .formats import environment_yml, explicit_lock
-from .job import Exported, Job, Refusal, read_settings, run
+from .job import Exported, Job, read_settings, run
 from .programs import find_program
 from .pythons import numbers
 

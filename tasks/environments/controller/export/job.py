@@ -5,15 +5,11 @@ import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from cluster_os.system import Refusal
+
 from ..common import without_credentials
 
 MAX_ERROR_LINES = 8
-
-
-class Refusal(Exception):
-    def __init__(self, message: str, hint: str) -> None:
-        super().__init__(message)
-        self.hint = hint
 
 
 @dataclass

@@ -9,11 +9,13 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+from cluster_os.system import Refusal
+
 from ..build import AUTHORITIES
 from ..common import PLATFORM
 from ..own_builder import build_variables
 from .installed import export_conda, export_venv
-from .job import Exported, Job, Refusal, has_table, read_settings
+from .job import Exported, Job, has_table, read_settings
 from .pixi import export_pixi
 from .shadow import unshadowed
 from .uv import export_package, export_uv

@@ -10,10 +10,10 @@ import urllib.parse
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import log
+from cluster_os.system import Refusal, log
 
 from .formats import PYPI, explicit_lock
-from .job import Exported, Job, Refusal, read_settings, run
+from .job import Exported, Job, read_settings, run
 from .programs import find_program
 from .shadow import make_shadow, unshadowed
 

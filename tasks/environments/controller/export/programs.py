@@ -8,11 +8,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-from cluster_os.system import Failure, log
+from cluster_os.launch import load_package
+from cluster_os.system import Failure, Refusal, log
 
 from ..common import TOOL, Recipe, without_credentials
 from ..programs import install_tool, locked
-from .job import Job, Refusal
+from .job import Job
 
 # The versions that are installed, and the oldest that are taken from the PATH.
 VERSIONS = {"uv": (0, 12), "pixi": (0, 69), "micromamba": (2, 9)}
@@ -60,7 +61,7 @@ def install_program(name: str, version: str, job: Job) -> Path:
 
 def install_package(spec: str, prefix: Path, job: Job) -> None:
     install_tool("py-rattler", TOOL / "requirements.txt", job.cache / "rattler")
-    sys.path.insert(0, str(job.cache / "rattler"))
+    load_package(job.cache / "rattler/rattler")
     from .. import conda, solver
 
     recipe = Recipe(

@@ -3,7 +3,9 @@
 import re
 from pathlib import Path
 
-from .job import Refusal, read_settings
+from cluster_os.system import Refusal
+
+from .job import read_settings
 
 Version = tuple[int, ...]
 # The first is PYTHON in commands/recipe.ts. The newest lack wheels of many pinned packages.

@@ -5,11 +5,11 @@ import re
 import sys
 from pathlib import Path
 
-from cluster_os.system import log
+from cluster_os.system import Refusal, log
 
 from . import pythons
 from .formats import PYPI, environment_yml
-from .job import Exported, Job, Refusal, has_table, read_settings, run
+from .job import Exported, Job, has_table, read_settings, run
 from .programs import find_program, install_program
 from .shadow import make_shadow, unshadowed
 

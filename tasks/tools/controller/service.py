@@ -1,10 +1,10 @@
 """The controller: keeps the users' cache folders, and says while role.tools is missing. It is ready
 without that environment, so that a cluster without internet converges."""
 
-import caches
-import environment
 from cluster_os.controller import Controller
 from cluster_os.view import Values, View
+
+from . import caches, environment
 
 
 class Tools(Controller):
@@ -16,7 +16,3 @@ class Tools(Controller):
         _, reason = environment.locate()
         self.interval_s = 5 if reason else Controller.interval_s
         return {"status": f"the compilers work; {reason}"} if reason else {}
-
-
-if __name__ == "__main__":
-    Tools().run()

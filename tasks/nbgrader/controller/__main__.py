@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -IB
 """The controller: links the current version of the environment role.nbgrader."""
 
 from pathlib import Path
@@ -21,5 +20,4 @@ class Nbgrader(Controller):
             new.replace(LINK)
 
 
-if __name__ == "__main__":
-    Nbgrader().run()
+Nbgrader().run()

@@ -10,14 +10,15 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
-import gate_lessons
 from cluster_os.hand_in import TEACHERS
-from cluster_os.system import Failure, run
+from cluster_os.system import Failure, Refusal, run
 from cluster_os.times import shown
-from gate_class import groups_by_name, students
-from gate_users import Account, Refusal, as_user, settings
 
-FILES = ["python3", "-IB", str(Path(__file__).with_name("course_files.py"))]
+from . import gate_lessons
+from .gate_class import groups_by_name, students
+from .gate_users import Account, as_user, settings
+
+FILES = ["python3", "-IB", str(Path(__file__).parent.with_name("course_files.py"))]
 # A link into the role nbgrader, while that is on.
 NBGRADER = Path("/usr/local/bin/nbgrader")
 NOBODY = 65534

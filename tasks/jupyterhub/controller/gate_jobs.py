@@ -8,7 +8,9 @@ import socket
 from contextlib import suppress
 from typing import Any
 
-from gate_users import Account, Refusal, as_user
+from cluster_os.system import Refusal
+
+from .gate_users import Account, as_user
 
 Job = dict[str, Any]
 MAX_ROWS = 50

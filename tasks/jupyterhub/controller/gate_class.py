@@ -9,7 +9,9 @@ import syslog
 from typing import Any
 
 from cluster_os.hand_in import TEACHERS, students_of
-from gate_users import Account, Refusal, account_of, ask_users, groups_of, settings
+from cluster_os.system import Refusal
+
+from .gate_users import Account, account_of, ask_users, groups_of, settings
 
 # Each is an ordinary group on a node that lacks its program, and gives root on another.
 ROOT_GROUPS = {"sudo", "wheel", "admin", "docker", "lxd", "incus-admin", "libvirt"}

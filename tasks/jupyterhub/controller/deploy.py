@@ -1,5 +1,4 @@
-#!/usr/bin/python3 -IB
-"""The controller: deploys the hub from Kubernetes' acting server. `deploy.py remove` deletes it."""
+"""The controller: deploys the hub from Kubernetes' acting server."""
 
 import base64
 import functools
@@ -12,7 +11,6 @@ import re
 import secrets
 import socket
 import ssl
-import sys
 import tempfile
 import time
 import urllib.request
@@ -25,10 +23,9 @@ from cluster_os.live import NOTICE
 from cluster_os.system import Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, Values, View
 
-sys.path.insert(0, str(Path(__file__).parent))
-from accounts import ACCOUNTS, SETTINGS, read_settings, write_accounts  # noqa: E402
+from .accounts import ACCOUNTS, SETTINGS, read_settings, write_accounts
 
-HERE = Path(__file__).resolve().parent
+HERE = Path(__file__).resolve().parent.parent
 UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/templates/*")])
 PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, SOURCES))).hexdigest()
@@ -320,13 +317,3 @@ class Hub(Controller):
             "invitation_url": url and f"{url}/hub/invite",
             "protection": protection(settings, environment),
         }
-
-
-if __name__ == "__main__":
-    try:
-        if sys.argv[1:] == ["remove"]:
-            remove()
-        else:
-            Hub().run("jupyterhub")
-    except Failure as error:
-        sys.exit(str(error))

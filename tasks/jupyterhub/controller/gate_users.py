@@ -7,16 +7,13 @@ import time
 from pathlib import Path
 from typing import Any
 
-from accounts import LAST_DAYS, read_settings
 from cluster_os import wire
-from cluster_os.system import read_json
+from cluster_os.system import Refusal, read_json
 from cluster_os.view import read_view
 
+from .accounts import LAST_DAYS, read_settings
+
 Account = pwd.struct_passwd
-
-
-class Refusal(Exception):
-    pass
 
 
 def settings() -> dict[str, Any]:

@@ -8,10 +8,10 @@ from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
-import gate_jobs
-import gate_lessons
 from cluster_os.system import Failure, run
-from gate_users import Account, account_of, as_user, settings
+
+from . import gate_jobs, gate_lessons
+from .gate_users import Account, account_of, as_user, settings
 
 CLOSED = re.compile("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
 

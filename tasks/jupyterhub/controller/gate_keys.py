@@ -3,7 +3,9 @@
 import hashlib
 from pathlib import Path
 
-from gate_users import Account, Refusal, as_user
+from cluster_os.system import Refusal
+
+from .gate_users import Account, as_user
 
 # As in AuthorizedKeysFile of the role users; relative to the home.
 FILES = {

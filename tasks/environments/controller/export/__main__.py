@@ -1,0 +1,10 @@
+"""Exports a project or an installed environment for `cluster-os env`."""
+
+import sys
+
+if sys.version_info < (3, 10):  # noqa: UP036
+    sys.exit("Python 3.10 or later is needed")
+
+from .main import main
+
+main()

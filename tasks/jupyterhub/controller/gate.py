@@ -1,0 +1,127 @@
+"""All that the hub may ask of its node: one JSON request on a socket, and one answer.
+
+The hub has neither password hashes nor SLURM's key, and acts only for the cluster's ordinary users.
+"""
+
+import json
+import os
+import pwd
+import re
+import socket
+import subprocess
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+from cluster_os import wire
+from cluster_os.system import Failure, Refusal, run, write_file
+
+from . import gate_class, gate_course, gate_jobs, gate_keys, gate_lessons, gate_reports
+from .gate_users import account_of, as_user, ask_users, groups_of, last_day_of, settings
+
+# For the controller: why the hub's database is not being saved.
+UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
+HUB_UID = 60900
+MAX_REQUEST = 2**18
+
+
+def is_password(name: str, password: object) -> bool:
+    """By PAM's own helper, which reads the password from its standard input."""
+    check, typed = ["/usr/sbin/unix_chkpwd", name, "nonull"], str(password).encode()
+    is_plain = typed != b"" and b"\0" not in typed
+    return is_plain and subprocess.run(check, input=typed + b"\0").returncode == 0
+
+
+def end_orphan(job: int) -> str:
+    """Cancels the notebook job of a removed user, as whom nothing can run any more."""
+    known = {each.pw_uid for each in pwd.getpwall()}
+    listed = run("squeue", "--noheader", "--all", "--name=jupyter", "--format=%i %U")
+    for number, uid in map(str.split, listed.splitlines()):
+        if number == str(job) and int(uid) not in known:
+            run("scancel", number)
+    return "GONE"
+
+
+def answer(request: dict[str, Any]) -> object:
+    if request["ask"] == "unsaved":
+        report = {"since": int(request["since"]), "reason": str(request["reason"])[:160]}
+        return write_file(UNSAVED, json.dumps(report | {"at": time.time()}))
+    if request["ask"] == "invitation":
+        return ask_users("invitation", request, "token")
+    if request["ask"] == "redeem":
+        return ask_users("set", request, "token", "password", "ssh_key")
+    if request["ask"] == "owner":
+        # Two accounts with one address are a mistake, and open neither.
+        (owner,) = (
+            k
+            for k, email in settings()["emails"].items()
+            if email.lower() == request["email"] != ""
+        )
+        return owner
+    if request["ask"] == "report":
+        return gate_reports.report(request["report"], request["user"])
+    is_cleanup = request["ask"] in ("cancel", "query")
+    if is_cleanup and not last_day_of(request["user"]):
+        return end_orphan(int(request["job"]))
+    account = account_of(request["user"], may_be_expired=is_cleanup)
+    match request["ask"]:
+        case "login":
+            return is_password(account.pw_name, request["password"])
+        case "passwd":
+            if not is_password(account.pw_name, request["old"]):
+                raise Refusal("The current password is wrong.")
+            return ask_users("set", request, "user", "password", "ssh_key")
+        case "keys" if request["keys"] == "list":
+            return gate_keys.listed(account)
+        case "keys" if request["source"] == "home":
+            gate_keys.delete_from_home(account, request["id"])
+            return None
+        case "keys" if request["source"] == "hub":
+            gate_keys.find(account, "hub", request["id"])
+            return ask_users("delete-key", request, "user")
+        case "roster":
+            return gate_class.roster(account, request["course"])
+        case "teacher":
+            return gate_course.for_teacher(account, request["teacher"])
+        case "student":
+            return gate_course.for_student(account, request["student"])
+        case "teach":
+            return gate_class.act(request)
+        case "account":
+            own = {"uid": account.pw_uid, "gid": account.pw_gid, "home": account.pw_dir}
+            return own | {"groups": groups_of(account)}
+        case "submit":
+            submit = ["sbatch", "--parsable", f"--chdir={account.pw_dir}"]
+            if asked := re.search(r"(?m)^#SBATCH .*--time=(\d+)", request["script"]):
+                submit += gate_lessons.sbatch_options(account.pw_name, int(asked[1]))
+            return as_user(account, *submit, stdin=request["script"])
+        case "cancel":
+            return as_user(account, "scancel", str(int(request["job"])))
+        case "query":
+            return gate_jobs.job_state(account, int(request["job"]))
+        case "job":
+            return gate_jobs.details(account, request["job"])
+        case "cancel-own":
+            gate_jobs.cancel(account, request["job"])
+            return None
+    raise Refusal("no such request")
+
+
+def main() -> None:
+    with socket.socket(fileno=os.dup(0)) as connection:
+        uid = wire.uid_of(connection)
+    reply: dict[str, object]
+    try:
+        if uid != HUB_UID:
+            raise Refusal("only the hub may ask")
+        reply = {"answer": answer(json.loads(sys.stdin.readline(MAX_REQUEST)))}
+    except (Refusal, Failure, OSError) as error:
+        reply = {"refused": str(error)}
+    except (KeyError, TypeError, ValueError):
+        reply = {"refused": "no such user, or the request is not understood"}
+    print(json.dumps(reply))
+
+
+if __name__ == "__main__":
+    main()

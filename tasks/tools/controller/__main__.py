@@ -1,0 +1,3 @@
+from .service import Tools
+
+Tools().run()
