@@ -54,12 +54,5 @@
     dest: /etc/cluster-os-accounting/settings.json
     mode: '0644'
 
-# After a downgrade, slurmdbd's unit reads this file, and would delete the users that it lacks.
-- name: Keep an earlier release from applying old accounts
-  copy:
-    content: "{{ {'version': 1, 'cluster_id': accounting_plan.cluster_id, 'has_users': false, 'unknown': []} | to_json }}\n"
-    dest: /etc/cluster-os-accounting/plan.json
-    mode: '0644'
-
 - name: Install seff
   copy: {src: seff, dest: /usr/local/bin/seff, mode: '0755'}

@@ -4,8 +4,6 @@
   become: true
   gather_facts: false
   tasks:
-    - import_tasks: old-units.yml
-
     - name: Close the gate
       command: # noqa command-instead-of-module
         cmd: systemctl disable --now cluster-os-jupyterhub-gate.socket

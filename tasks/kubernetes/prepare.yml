@@ -32,10 +32,6 @@
 - name: Create the folder of its state
   file: {path: /var/lib/cluster-os-kubernetes, state: directory, owner: root, group: root, mode: '0700'}
 
-- name: Remove the planner of earlier releases
-  file: {path: "{{ item }}", state: absent}
-  loop: [/etc/systemd/system/cluster-os-kubernetes-leader.service, /var/lib/cluster-os-kubernetes-plan]
-
 - name: Install the common units
   template: {src: "{{ item }}.j2", dest: "/etc/systemd/system/{{ item }}", mode: '0644'}
   loop:

@@ -90,7 +90,6 @@
 
 - name: Install the check that runs before a job
   copy: {src: prolog, dest: /etc/slurm/check-mounts, mode: '0755'}
-  notify: Resume a node that lacked its prolog
 
 # A site that names its own plugins may have its own script.
 - name: Write the script that sees each new job

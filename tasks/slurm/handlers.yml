@@ -18,13 +18,6 @@
   command: /usr/local/sbin/cluster-os-slurm reconfigure
   when: slurm_is_controller
 
-# In an upgrade, the controller may name the prolog before this node has it.
-- name: Resume a node that lacked its prolog
-  shell: | # noqa risky-shell-pipe
-    node={{ inventory_hostname | quote }}
-    systemctl -q is-active slurmd.service && timeout 15 sinfo -h -n "$node" -o %E | grep -qx 'Prolog error' || exit 0
-    scontrol update NodeName="$node" State=UNDRAIN
-
 # Running jobs go on.
 - name: Restart slurmd
   command: systemctl try-restart --no-block slurmd.service # noqa command-instead-of-module

@@ -6,7 +6,7 @@
 #   cluster_os_mesh_list   of a preview: the list of members under the new configuration
 #
 # A play that looks up the peers or the service addresses is due again whenever they change. So they
-# are read only for a host whose agent keeps no list: one with `mesh: no`, or of an earlier release.
+# are read only for a host whose agent keeps no list: one with `mesh: no`.
 mesh_is_member: "{{ cluster_os_node is defined }}"
 mesh_is_listed: "{{ mesh_is_member and 'members: listed' in mesh_found }}"
 mesh_members: >-

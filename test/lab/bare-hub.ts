@@ -6,10 +6,11 @@ import type { TestNode } from './nodes.ts'
 import { untilThere } from './wait.ts'
 
 const ROLE = '/usr/share/cluster-os/tasks/jupyterhub'
-const FILES = `import accounts, json, pathlib
+const FILES = `import json, pathlib
+from controller import accounts
 users = json.load(open("/var/lib/cluster-os-logins/accounts.json"))["users"]
 accounts.write_accounts(users, "/home")
-hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Small"}]}
+hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Small"}], "limits": {}}
 accounts.SETTINGS.write_text(json.dumps({"roles": [], "hub": hub}))
 pathlib.Path("/secret/settings.json").write_text(json.dumps(hub))`
 

@@ -53,9 +53,8 @@ class Accounting(Controller):
             self.leader.require_database()
             if "peers" in view.secrets:
                 self.listener.ensure(view)
-        # During an upgrade there are no settings yet, and the earlier release's files stay in force.
         settings = read_json(SETTINGS / "settings.json")
-        if settings and view.users is not None and not view.paused:
+        if view.users is not None and not view.paused:
             self.apply(view, settings, view.users)
         self.connection.check()
         if self.leader:

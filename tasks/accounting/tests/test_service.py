@@ -121,12 +121,10 @@ def test_a_refused_change_holds_back_readiness_but_not_the_connection(node: Mach
         assert (node.follow(view_of("ada")), node.status["state"]) == (["sync"], "ready")
 
 
-@pytest.mark.parametrize("change", [{"users": None}, {"paused": True}, {}])
-def test_no_users_a_pause_and_no_settings_change_nothing(node: Machine, change: Values) -> None:
+@pytest.mark.parametrize("change", [{"users": None}, {"paused": True}])
+def test_no_users_and_a_pause_change_nothing(node: Machine, change: Values) -> None:
     node.lead()
     connection.CONF.write_text("# Earlier.\nAccountingStorageType=accounting_storage/slurmdbd\n")
-    if not change:
-        (service.SETTINGS / "settings.json").unlink()
     assert node.follow(replace(view_of("bob"), **change)) == ["slurmdbd.service", "tres"]
     assert (node.status["state"], node.status["values"]["serves"]) == ("ready", True)
     assert not connection.DEFAULT_TIMES.exists()

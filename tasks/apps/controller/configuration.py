@@ -8,8 +8,7 @@ from cluster_os.view import View
 from .common import STATE, Object
 
 CONFIGURED = STATE / "configured.json"
-# With the users. They stay in force while the view has none: after the agent's start, and during
-# an upgrade from a release whose playbook wrote this file.
+# With the users. They stay in force while the view has none: after the agent's start.
 APPLIED = STATE / "settings.json"
 
 
@@ -31,7 +30,7 @@ def check_address(view: View) -> None:
 def current(view: View) -> Object:
     """Empty until this node has had the users once."""
     configured, applied = read_json(CONFIGURED), read_json(APPLIED) or {}
-    if not configured or view.users is None or view.paused:
+    if view.users is None or view.paused:
         return applied
     group = configured.pop("group")
     users = [

@@ -40,7 +40,9 @@ class Apps(Controller):
         FAILURES.clear()
         settings, kubernetes = configuration.current(view), view.local.get("kubernetes", {})
         # First, because a full disk can stop Kubernetes.
-        self.warnings = self.deleted_local.expire(kept_days(settings)) if settings else []
+        self.warnings = (
+            self.deleted_local.expire(settings["deleted_volume_days"]) if settings else []
+        )
         if not settings:
             raise Waiting("waiting for the users")
         configuration.store(settings)
@@ -78,9 +80,7 @@ class Apps(Controller):
         requests = user_images.requests_in(
             self.listed(api, user_images.REQUESTS) if users else [], users
         )
-        # During an upgrade, Kubernetes' controller may still be the old one.
-        if "ctr" in kubernetes:
-            self.images.sync(requests, kubernetes["ctr"], view.me.name)
+        self.images.sync(requests, kubernetes["ctr"], view.me.name)
         self.interval_s = 10 if FAILURES else 60
         configuration.check_address(view)
         check_ingress(api)
@@ -117,7 +117,7 @@ class Apps(Controller):
         volumes.provision(api, found, {node.name: node.id for node in nodes})
         lists = {node.id: node.values.get("released") for node in nodes}
         volumes.reclaim(api, found, {k: v if isinstance(v, list) else [] for k, v in lists.items()})
-        self.warnings += self.deleted_shared.expire(kept_days(settings))
+        self.warnings += self.deleted_shared.expire(settings["deleted_volume_days"])
         users = [User(**each) for each in settings["users"]]
         if users:
             volumes.require_shared()
@@ -129,11 +129,6 @@ class Apps(Controller):
     def values(self, view: View) -> Values:
         protection = {"protection": {"warnings": self.warnings}} if self.warnings else {}
         return {**self.published, **protection, "status": "; ".join(FAILURES[:2])[:400]}
-
-
-def kept_days(settings: Object) -> float:
-    """The settings of an earlier release lack it until the playbook has run."""
-    return float(settings.get("deleted_volume_days", 7))
 
 
 def offer_of(node: Node) -> balancers.Offer | None:

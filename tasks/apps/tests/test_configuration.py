@@ -22,7 +22,7 @@ EARLIER = {"lan_address": "192.168.1.200", "users": [{"name": "eve", "uid": 2003
 def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(configuration, "CONFIGURED", tmp_path / "configured.json")
     monkeypatch.setattr(configuration, "APPLIED", tmp_path / "settings.json")
-    configured = {"group": "kube", "lan_address": "192.168.1.240"}
+    configured = {"group": "kube", "lan_address": "192.168.1.240", "deleted_volume_days": 7}
     configuration.CONFIGURED.write_text(json.dumps(configured))
 
 
@@ -34,15 +34,13 @@ def with_newcomer(state: str) -> View:
 def test_the_members_of_the_group_are_stored_and_outlast_a_view_without_users() -> None:
     Apps().status(VIEW)
     users = [{"name": "ada", "uid": 2001, "expires": "2030-01-01"}]
-    wanted = {"lan_address": "192.168.1.240", "users": users}
+    wanted = {"lan_address": "192.168.1.240", "deleted_volume_days": 7, "users": users}
     assert configuration.current(replace(VIEW, users=None)) == wanted
 
 
-def test_a_pause_and_an_upgrade_before_its_play_keep_the_users() -> None:
+def test_a_pause_keeps_the_users() -> None:
     configuration.store(EARLIER)
     assert configuration.current(replace(VIEW, paused=True)) == EARLIER
-    configuration.CONFIGURED.unlink()
-    assert configuration.current(VIEW) == EARLIER
 
 
 def test_a_new_node_waits_for_the_users() -> None:

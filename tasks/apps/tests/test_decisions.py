@@ -67,7 +67,7 @@ def test_a_deleted_volume_is_kept_for_a_week(tmp_path):
 
 def test_local_volumes_expire_while_kubernetes_is_down(tmp_path, monkeypatch):
     (tmp_path / "deleted/1_n_c_pvc-1").mkdir(parents=True)
-    (tmp_path / "settings.json").write_text('{"users": []}')
+    (tmp_path / "settings.json").write_text('{"users": [], "deleted_volume_days": 7}')
     removed = []
     monkeypatch.setattr("tasks.apps.controller.configuration.APPLIED", tmp_path / "settings.json")
     monkeypatch.setitem(volumes.FOLDERS, "local", tmp_path)

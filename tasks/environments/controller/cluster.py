@@ -56,8 +56,6 @@ class Peer:
         self.name = name
         self.values = mapping(values)
         self.platform = self.values.get("platform")
-        # A node of an earlier release has none, and no users' environments.
-        self.has_reports = "format" in self.values
         self.own = mapping(report.get("own"))
         self._report = report
 

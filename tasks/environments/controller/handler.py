@@ -285,9 +285,8 @@ class Handler:
         while True:
             time.sleep(LOOK_S)
             cluster, nodes, _ = self._read_state()
-            able = [node for node in nodes if node.has_reports]
-            late = [node.name for node in able if not has_applied(node, name, record)]
-            if not late and any(node.name == cluster.node for node in able):
+            late = [node.name for node in nodes if not has_applied(node, name, record)]
+            if not late and any(node.name == cluster.node for node in nodes):
                 break
             line = (
                 f"waiting for {', '.join(late[:5]) or cluster.node}{' and more' * (len(late) > 5)}"
@@ -300,9 +299,7 @@ class Handler:
             said = line
         for node in nodes if record["versions"] else []:
             key = f"{own.internal_name(name)}/{record['versions'][0]['version']}"
-            if not node.has_reports:
-                self.log(f"{node.name} gets it once it is upgraded")
-            elif node.state(key) in ("failed", "over the limit"):
+            if node.state(key) in ("failed", "over the limit"):
                 why = node.version(key).get("error", "it is over your limit")
                 raise Refusal(f"{node.name} has not installed {name}: {why}", "tell the operator")
 

@@ -145,7 +145,7 @@ class Service(Controller):
         return (
             "fetching" in states.values()
             or any(states[v.key] in INSTALLED and self.defaults.get(v.name) != v.id for v in newest)
-            or any(peer.has_reports and peer.own != records for peer in cluster.peers)
+            or any(peer.own != records for peer in cluster.peers)
             or any(
                 peer.state(each.key) == "fetching" or peer.default(each.name) not in (None, each.id)
                 for each in newest

@@ -14,16 +14,9 @@ ACCOUNTS = SETTINGS.with_name("accounts")
 LAST_DAYS = ACCOUNTS / "last-days-v1.json"
 
 
-def uids_in_passwd() -> dict[str, int]:
-    """In an upgrade, the playbook takes the users out of the settings before USERS exists."""
-    path = ACCOUNTS / "passwd"
-    rows = [line.split(":") for line in path.read_text().splitlines()] if path.exists() else []
-    return {row[0]: int(row[2]) for row in rows if row[-1] == "/bin/bash"}
-
-
 def read_settings() -> Values:
-    """With the users. The playbooks of earlier releases wrote those into the settings."""
-    users = read_json(USERS) or {"users": uids_in_passwd(), "emails": {}}
+    """With the users."""
+    users = read_json(USERS) or {"users": {}, "emails": {}}
     return {**users, **json.loads(SETTINGS.read_text())}
 
 

@@ -252,7 +252,7 @@ def add_cluster(settings: dict[str, Any], view: View) -> None:
 
 def url_of(settings: dict[str, Any], view: View) -> str | None:
     host = next((node.lan_address for node in kubernetes_nodes(view) if node.is_up), None)
-    if not settings or settings.get("url") or not host:
+    if not settings or settings["url"] or not host:
         return settings.get("url") or None
     return f"https://{f'[{host}]' if ':' in host else host}:{settings['port']}"
 
@@ -273,7 +273,7 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
-        if view.users is not None and "homes" in settings:
+        if view.users is not None:
             write_accounts(view.users, settings["homes"])
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}

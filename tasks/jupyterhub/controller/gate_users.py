@@ -21,9 +21,8 @@ def settings() -> dict[str, Any]:
 
 
 def last_day_of(name: str) -> str:
-    """Empty for a removed user. The playbook of an upgrade may not have written the file yet."""
-    days = read_json(LAST_DAYS)
-    return "9999" if days is None else str(days.get(name, ""))
+    """Empty for a removed user."""
+    return str((read_json(LAST_DAYS) or {}).get(name, ""))
 
 
 def account_of(name: str, may_be_expired: bool = False) -> Account:

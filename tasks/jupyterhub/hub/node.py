@@ -9,8 +9,7 @@ from typing import Any
 
 from tornado import web
 
-# A hub that restarts during an upgrade still has the earlier release's settings.
-AT_START = {"sizes": [], "limits": {}} | json.loads(Path("/secret/settings.json").read_text())
+AT_START = json.loads(Path("/secret/settings.json").read_text())
 # The gate takes 96 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
 COUNTS = {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16, "teacher": 6, "student": 8}
 # Handing in never waits for other students' pages, as its time counts.

@@ -62,8 +62,6 @@ def test_the_url_follows_a_death_and_the_certificates_names_do_not():
     assert kubernetes_nodes(view) == nodes[1:]
     assert url_of({"url": "", "port": 30443}, view) == "https://[fd00::3]:30443"
     assert url_of({"url": "https://hub:30443"}, view) == "https://hub:30443"
-    # The settings of 4e8a9fbb, during an upgrade.
-    assert url_of({"port": 30443}, view) == "https://[fd00::3]:30443"
     assert url_of({}, view) is None
 
 

@@ -71,7 +71,7 @@ def stored_plan() -> Plan | None:
 
 
 def current_plan(view: View, stored: Plan | None, configured: str) -> Plan | None:
-    """The agent's set, unless it has yet to adopt a newer plan: of a recovery or an old release."""
+    """The agent's set, unless it has yet to adopt the newer plan of a recovery."""
     published = [parse_plan(node.values.get("plan")) for node in view.nodes.values()]
     plans = [each for each in (*published, stored) if each]
     if chosen := view.servers:

@@ -320,12 +320,10 @@ class Service(Controller):
                 "ctr": self.distribution.ctr,
             },
             "memory_mb": {"pods": pods_mb(self.settings, member.is_server)},
-            # Nodes of earlier releases read these six during an upgrade.
+            # For the other nodes: plan.py and operations.py.
             "able": not left_out,
             "leaving": LEAVING.exists(),
-            "cluster": member.cluster,
             "serving": serving,
-            "stamp": member.stamp.partition(" ")[0],
             "plan": asdict(plan) if plan and member.is_server else None,
             "node_roles": [] if left_out else ["k8s-node", *["k8s-server"] * member.is_server],
             "status": status,

@@ -25,7 +25,7 @@ class Node:
     asleep: bool = False
     # Outside the mesh. Empty for a node that has long been gone.
     lan_address: str = ""
-    # As `uname -m` prints it, and the level of x86-64. An earlier release publishes neither.
+    # As `uname -m` prints it, and the level of x86-64. Empty and 0 while unknown.
     architecture: str = ""
     cpu_level: int = 0
     # Lower suits a server better. The tens count wifi and a battery, the ones little memory.

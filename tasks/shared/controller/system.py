@@ -64,6 +64,6 @@ def write_users(users: list[dict[str, Any]]) -> None:
 
 
 def read_settings() -> dict[str, Any]:
-    """With the users. The playbooks of earlier releases wrote those into the settings."""
+    """With the users."""
     settings = read_object(SETTINGS)
     return settings and read_object(USERS) | settings

@@ -58,13 +58,13 @@ class Report:
     large_homes: tuple[tuple[str, int], ...] = ()
     # Servers that it has seen down for so long that a smaller disk may replace them.
     long_overdue: tuple[str, ...] = ()
-    # See sizes.py. Earlier releases publish none of these three.
+    # See sizes.py.
     disk_mib: int = 0
     room: Size | None = None
     need: Size | None = None
     # The size of its whole copy, while another is filling.
     holds: Size | None = None
-    # The server to which it has sent the missed names: partner.py. Earlier releases send none.
+    # The server to which it has sent the missed names: partner.py. None until it is a server.
     sent_to: tuple[str, ...] | None = None
     # From the actor: the heal makes no progress. See gfid_links.py.
     stalled: bool = False
@@ -215,12 +215,11 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         brick_folder=folder,
         replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
         abandon=tuple(abandon),
-        # The settings of an earlier release lack these three until the playbook has run.
-        reserve=given.get("reserve", "1%"),
-        home_limit=given.get("home_limit", "none"),
-        accept_loss=str(given.get("accept_loss", "")),
-        mount_flags=tuple(given.get("mount_flags", ())),
-        folder_leases=given.get("folder_leases", False),
+        reserve=given["reserve"],
+        home_limit=given["home_limit"],
+        accept_loss=str(given["accept_loss"]),
+        mount_flags=tuple(given["mount_flags"]),
+        folder_leases=given["folder_leases"],
         nfs=given["nfs"],
         nfs_options=given["nfs_options"],
     )

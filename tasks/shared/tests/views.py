@@ -16,6 +16,11 @@ SETTINGS = {
     "brick_folder": "/srv/x",
     "replace_after": "30m",
     "abandon": [],
+    "reserve": "1%",
+    "home_limit": "none",
+    "accept_loss": "",
+    "mount_flags": [],
+    "folder_leases": False,
     "nfs": "",
     "nfs_options": "hard",
 }

@@ -12,18 +12,14 @@ def features_of(node: Node) -> list[str]:
 
 
 def defaults_of(view: View) -> list[str]:
-    """The features that cli_filter.lua may add to a job that is submitted here.
-
-    A node of an earlier release has none of them. It is excluded only if another node must be.
-    """
+    """The features that cli_filter.lua may add to a job that is submitted here."""
     nodes = [node for node in view.nodes.values() if node.values or node.id == view.me.id]
     known = [features_of(node) for node in nodes if node.architecture]
     own = view.me.architecture
     found = [own] if own and any(own not in each for each in known) else []
     for feature in ("x86_64_v2", "x86_64_v3", "x86_64_v4"):
         # A machine that lacks it may join while the job waits. Few lack level 2.
-        is_precaution = len(known) == len(nodes) and feature != "x86_64_v2"
-        if is_precaution or any(feature not in each for each in known):
+        if feature != "x86_64_v2" or any(feature not in each for each in known):
             found.append(feature)
     return found
 

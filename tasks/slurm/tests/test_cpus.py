@@ -12,11 +12,9 @@ LEVELS = ["x86_64_v2", "x86_64_v3", "x86_64_v4"]
         ([("x86_64", 3)], LEVELS[1:]),
         ([("x86_64", 1)], LEVELS),
         ([("aarch64", 0)], ["x86_64", *LEVELS]),
-        ([("", 0)], LEVELS[2:]),
-        ([("", 0), ("x86_64", 2)], LEVELS[1:]),
     ],
 )
-def test_jobs_avoid_a_node_of_an_earlier_release_only_in_an_unlike_cluster(
+def test_jobs_name_an_architecture_or_level_2_only_in_an_unlike_cluster(
     others: list[tuple[str, int]], defaults: list[str]
 ) -> None:
     nodes = [

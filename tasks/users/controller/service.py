@@ -57,7 +57,6 @@ class Logins(Controller):
         self.view = view
         failures = [] if view.users is None or view.paused else follow(view.users)
         applied = read_json(APPLIED)
-        # After an upgrade the playbook runs only once every node has the package, and is ready.
         if applied is None:
             return
         with self.lock:
