@@ -7,7 +7,7 @@ import { DIGEST } from './src/cli/common/installed-program.ts'
 import { type PROGRAMS, programDigest } from './src/cli/common/program-digest.ts'
 import { builtInCommands } from './src/cli/role-commands.ts'
 import { defaultServices } from './src/cluster/bundles/builtin.ts'
-import { SERVICES } from './src/cluster/services/builtin-roles.ts'
+import { SERVICE_FACTS } from './src/cluster/services/builtin-roles.ts'
 import { writeAtomic } from './src/shared/sys/files.ts'
 
 const root = resolve(import.meta.dirname, '..')
@@ -63,7 +63,7 @@ async function bundle(entry: string, target: string): Promise<void> {
     target: 'node24',
     define: {
       CLUSTER_OS_VERSION: JSON.stringify(version),
-      CLUSTER_OS_SERVICES: JSON.stringify(SERVICES),
+      CLUSTER_OS_SERVICE_FACTS: JSON.stringify(SERVICE_FACTS),
       CLUSTER_OS_DEFAULT_SERVICES: JSON.stringify(defaultServices()),
       CLUSTER_OS_COMMANDS: JSON.stringify(await builtInCommands()),
     },

@@ -11,8 +11,10 @@ import { ClusterError } from '../agent/src/shared/errors.ts'
 import { writeSums } from '../tooling/step.ts'
 
 export function distributionNamed(name: string): string {
-  if (['', 'k3s', 'upstream'].includes(name)) return name
-  throw new ClusterError('USAGE', `KUBERNETES=${name} is not known`, { hint: 'k3s or upstream' })
+  if (['upstream', 'k3s', 'both'].includes(name)) return name
+  throw new ClusterError('USAGE', `KUBERNETES=${name} is not known`, {
+    hint: 'upstream, k3s or both',
+  })
 }
 
 /** The names of the index and of the files that it lists. */

@@ -7,7 +7,7 @@ import { distributionNamed, putBeside } from './beside.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
 
 await main(async () => {
-  const [base = '', pinFile, name = ''] = process.argv.slice(2)
+  const [base = '', pinFile, name = 'upstream'] = process.argv.slice(2)
   const distribution = distributionNamed(name)
   const files = await ensureNodeImage(baseNamed(base), pinFile)
   await putBeside(files.image, await packParts(distribution))

@@ -1,17 +1,15 @@
 # The node image and the release, included by the Makefile.
-BASE ?= ubuntu2404
-# Without it, both distributions are packed. The lab's default does not count here.
-PACKED_KUBERNETES = $(if $(filter command,$(origin KUBERNETES)),$(KUBERNETES))
+BASE ?= debian13
 
 .PHONY: image release test-vm
 
-# image: build the node image and its installer, in dist/image; BASE=ubuntu2404 or debian13, PIN=an earlier manifest, KUBERNETES=k3s or upstream packs only that one
+# image: build the node image and its installer, in dist/image; BASE=debian13 or ubuntu2404, KUBERNETES=upstream, k3s or both, PIN=an earlier manifest
 image: setup
-	@$(RUNTIME) images/build.ts '$(BASE)' '$(PIN)' '$(PACKED_KUBERNETES)'
+	@$(RUNTIME) images/build.ts '$(BASE)' '$(PIN)' '$(KUBERNETES)'
 
 # release: build packages, image, installer, bill of materials and checksums, in dist/release; BASE=, PIN=, KUBERNETES=, KEY=a GnuPG key that signs
 release: setup
-	@$(RUNTIME) images/release.ts '$(BASE)' '$(PIN)' '$(KEY)' '$(PACKED_KUBERNETES)'
+	@$(RUNTIME) images/release.ts '$(BASE)' '$(PIN)' '$(KEY)' '$(KUBERNETES)'
 
 # test-vm: install and boot the debian13 image in QEMU; select with FILE= or NAME=; KEEP=1 reuses the built image
 test-vm: setup

@@ -1,7 +1,7 @@
 // The packages of the node image for each base, from the list that it shares with the lab.
 import { IMAGE_ONLY, listed, NODE_PACKAGES } from '../tooling/node-contents.ts'
 
-export const BASES = ['ubuntu2404', 'debian13'] as const
+export const BASES = ['debian13', 'ubuntu2404'] as const
 export type Base = (typeof BASES)[number]
 
 /** Ubuntu's cloud image has these from the start. */

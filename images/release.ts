@@ -16,7 +16,7 @@ import { billOfMaterials } from './sbom.ts'
 const LICENCES = './usr/share/doc/cluster-os/third-party-licences.txt'
 
 await main(async () => {
-  const [baseName = '', pinFile = '', key = '', kubernetes = ''] = process.argv.slice(2)
+  const [baseName = '', pinFile = '', key = '', kubernetes = 'upstream'] = process.argv.slice(2)
   const [base, distribution] = [baseNamed(baseName), distributionNamed(kubernetes)]
   if (key !== '') {
     await ensurePrograms({ gpg: 'gpg' })

@@ -6,7 +6,7 @@ BY ?= agent
 SERVICES ?= all
 # 1 prints all progress, also without a terminal.
 export LAB_VERBOSE := $(LAB_VERBOSE)
-# The distribution of a new lab and of the lab tests: upstream or k3s.
+# The distribution of a new lab, of the lab tests and of the image: upstream or k3s.
 export KUBERNETES := $(or $(KUBERNETES),upstream)
 
 LAB_COMMAND := node_modules/.bin/node lab/lab.ts

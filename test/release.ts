@@ -56,7 +56,7 @@ async function runStage({
   })
 }
 
-/** It builds nothing if `make release BASE=debian13` has run on these sources. */
+/** It builds nothing if `make release` has run on these sources. */
 function buildImage(): void {
   const words = ['images/build.ts', 'debian13', '', 'upstream']
   const { status } = spawnSync(process.execPath, words, { cwd: ROOT, stdio: 'inherit' })

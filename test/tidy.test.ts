@@ -41,7 +41,7 @@ const long = (lines: number) => '  call()\n'.repeat(lines)
 /** Each rule, in words, with files that break it; every one of the first files must be found. */
 const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
   [
-    'only its folder and the table of released names know a service',
+    'only its folder knows a service',
     serviceNames,
     [
       [

@@ -137,7 +137,7 @@ async function packDownload(role: string, program: string, title: string): Promi
 
 async function packPart(service: string, wanted: Wanted, distribution: string): Promise<Part> {
   const { environment, recipe, shared, program, ...part } = wanted
-  const isWanted = distribution === '' || (part.distribution ?? distribution) === distribution
+  const isWanted = distribution === 'both' || (part.distribution ?? distribution) === distribution
   let files: string[] = []
   if (isWanted && recipe !== undefined) {
     const template = join(ROOT, 'tasks', service, recipe)
@@ -150,7 +150,7 @@ async function packPart(service: string, wanted: Wanted, distribution: string): 
   return { service, ...part, files }
 }
 
-/** The parts, with their files in the cache. A `distribution` leaves the other one out. */
+/** The parts, with their files in the cache. `distribution`: one of them, or `both`. */
 export function packParts(distribution: string, services?: readonly string[]): Promise<Part[]> {
   const lists = globSync(join(ROOT, 'tasks/*/offline.yml')).toSorted()
   const packing = lists.flatMap((list) => {

@@ -4,7 +4,7 @@
 - name: Work out how long records stay
   command:
     argv: ["{{ accounting_program }}", plan]
-    stdin: "{{ accounting_settings | combine({'users': {}}) | to_json }}"
+    stdin: "{{ role_settings | combine({'users': {}}) | to_json }}"
   register: accounting_planned
   check_mode: false
   changed_when: false
@@ -50,7 +50,7 @@
 
 - name: Write the limits for the controller
   copy:
-    content: "{{ accounting_settings | combine(accounting_connection) | to_nice_json }}\n"
+    content: "{{ role_settings | combine(accounting_connection) | to_nice_json }}\n"
     dest: /etc/cluster-os-accounting/settings.json
     mode: '0644'
 

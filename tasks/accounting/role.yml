@@ -27,3 +27,7 @@ failover_after: 15s
 start_timeout: 30m
 address: true
 state: [/var/lib/cluster-os-accounting/dump]
+
+built_in:
+  order: 4
+  help: {Job history: [accounting]}

@@ -46,3 +46,6 @@ commands:
     examples:
       - setup node2:/mnt/usb/backup
       - restore thesis.tex --at yesterday --to thesis-old.tex
+
+built_in:
+  help: {Backups and alerts: [backup]}

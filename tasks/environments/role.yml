@@ -50,3 +50,8 @@ commands:
       --out <file>: "build: the file to write (NAME.data)"
       --json: "list, show: print JSON"
     examples: [add digits ./digits --wait, show digits]
+
+built_in:
+  order: 5
+  provides:
+    first_environment: {command: env, name: science}

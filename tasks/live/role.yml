@@ -28,3 +28,17 @@ commands:
       --force: replace the file
     examples:
       - prepare --out first.yml --user ada --ask-user-password --until 18:00 --timezone Europe/Berlin
+
+built_in:
+  help: {Live clusters: [live]}
+  provides:
+    live:
+      setting: live_until
+      loaders: -netboot.tar
+      # A PC that restarts has lost its key, so a node that stays down is replaced and forgotten.
+      forget_after_s: 180
+      vars:
+        shared_replace_after: 1m
+        kubernetes_replace_after: 1m
+        monitoring_replace_after: 1m
+        slurm_tmp_disk: /srv/scratch

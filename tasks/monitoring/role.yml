@@ -18,3 +18,6 @@ commands:
       test: send a test alert to the configured mail addresses and webhook
     options: {--json: "history, alerts: print JSON"}
     examples: [alerts, history --json]
+
+built_in:
+  help: {Backups and alerts: [monitoring]}

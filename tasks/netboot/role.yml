@@ -28,3 +28,6 @@ commands:
     examples:
       - start cluster-os-1.1.0-debian13-amd64.img.zst --for 1h
       - accept 3fa9-1c07-b2e4-88d0
+
+built_in:
+  help: {Network boot: [netboot]}

@@ -56,8 +56,26 @@
 
 - name: Write this node's settings
   template: {src: "{{ item }}.j2", dest: "/etc/slurm/{{ item }}", mode: '0644'}
-  loop: [node.conf, node-cgroup.conf, node-gres.conf, node-job_container.conf, node.env]
+  loop: [node.conf, node-cgroup.conf, node-gres.conf, node.env]
   notify: Restart slurmd
+
+# Release 1.1 switched the private folders off in slurm.conf. In a cluster controller/private_tmp.py
+# does this, before the leader's play can switch the plugin on.
+- name: Keep the common /tmp for jobs that started without the plugin
+  shell:
+    cmd: grep -qi ^JobContainerType slurm.conf || echo BasePath=none >node-job_container.conf
+    chdir: /etc/slurm
+    creates: /etc/slurm/node-job_container.next
+    removes: /etc/slurm/slurm.conf
+  when: not slurm_is_cluster
+
+# A job can start no step once its node's setting has changed. `node-sync` moves this file in place
+# when the node is idle.
+- name: Write the settings for the jobs' private folders
+  template: {src: node-job_container.conf.j2, dest: "/etc/slurm/{{ item.name }}", force: "{{ item.force }}", mode: '0644'}
+  loop:
+    - {name: node-job_container.conf, force: false}
+    - {name: node-job_container.next, force: true}
 
 - name: Write the settings that the controller serves
   copy:

@@ -15,9 +15,7 @@ slurm_packages: >-
      + (['ethtool'] if slurm_sleeps and not slurm_host.container else [])
      + (['libpam-slurm-adopt'] if slurm_adopts_logins else []) }}
 slurm_is_compute_node: "{{ role_settings.slurm_compute_group == 'all' or role_settings.slurm_compute_group | default('', true) in group_names }}"
-# Each job then has the step `extern`, which holds its private folders and the logins that it opens.
-slurm_contains_jobs: "{{ role_settings.slurm_private_tmp or role_settings.memory_budget }}"
-slurm_adopts_logins: "{{ slurm_is_compute_node or (slurm_is_cluster and slurm_contains_jobs) }}"
+slurm_adopts_logins: "{{ slurm_is_compute_node or (slurm_is_cluster and (role_settings.slurm_private_tmp or role_settings.memory_budget)) }}"
 slurm_tmp: "{{ role_settings.slurm_tmp_disk }}/job-tmp"
 # SLURM takes no job from anybody once it has MaxJobCount.
 slurm_max_user_jobs: >-
@@ -133,10 +131,12 @@ slurm_defaults:
   TaskProlog: /etc/slurm/task-prolog
   Prolog: /etc/slurm/check-mounts
   Epilog: /etc/slurm/remove-job-tmp
-  PrologFlags: "{{ 'Contain' if role_settings.slurm_compute_group or slurm_contains_jobs else none }}"
-  JobContainerType: "{{ 'job_container/tmpfs' if role_settings.slurm_private_tmp else none }}"
+  # Each job has the step `extern`, which holds its private folders and the logins that it opens.
+  PrologFlags: Contain
+  # Each node switches it on or off for itself: node-job_container.conf.
+  JobContainerType: job_container/tmpfs
   JobSubmitPlugins: lua
-  # For requeued jobs. task-prolog empties the file at a job's first start.
+  # For requeued jobs. task-prolog empties a batch job's file at its first start, and cli_filter.lua srun's.
   JobFileAppend: 1
   MailProg: /usr/local/sbin/cluster-os-slurm-mail
   PropagateResourceLimitsExcept: MEMLOCK

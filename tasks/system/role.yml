@@ -26,3 +26,10 @@ commands:
       --check: "add: only say what would happen"
       --json: "list: print JSON"
     examples: [list, add node2 /dev/sdb --for shared]
+
+built_in:
+  log_units: [chrony]
+  provides:
+    updates: {}
+    awake: {}
+    timezone: {setting: system_timezone}

@@ -5,3 +5,5 @@ selftest: {rows: [compilers]}
 remove: remove.yml
 users: true
 controller: run
+
+built_in: {order: 6}

@@ -7,3 +7,7 @@ controller: run
 secrets:
   peers: {rotate: on-revoke}
 hooks: {backup: hooks/backup, maintenance: hooks/maintenance}
+
+built_in:
+  order: 1
+  provides: {accounts: {}}

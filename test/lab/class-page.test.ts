@@ -64,7 +64,7 @@ test.before(async () => {
   lab.cluster = await Cluster.start(2, 'users')
   await lab.cluster.join(...lab.nodes)
   lab.operator = await Environments.on(lab.node, lab.cluster)
-  await lab.operator.operated(`config apply ${await lab.operator.write(USERS)}`)
+  await lab.operator.operated(`config apply --force ${await lab.operator.write(USERS)}`)
   await put(lab.node, Buffer.from(SLOW_PROXY), '/usr/local/bin/slow-proxy')
   await lab.node.read('chmod 755 /usr/local/bin/slow-proxy')
   const url = await startBareHub(

@@ -24,7 +24,7 @@ test.before(async () => {
   await lab.cluster.ready('mesh')
   const users = Object.entries(PEOPLE).map(([name, groups]) => `  ${name}: {groups: [${groups}]}\n`)
   await lab.operator.operated(
-    `config apply ${await lab.operator.write(`users:\n${users.join('')}`)}`,
+    `config apply --force ${await lab.operator.write(`users:\n${users.join('')}`)}`,
   )
   const links = Object.keys(PEOPLE).map((name) => `~${name}/*-shared`)
   await untilThere(lab.node, `ls -d ${links.join(' ')}`)

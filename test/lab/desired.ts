@@ -46,6 +46,6 @@ export class Desired {
   /** With flags for `config apply`; gives how it ended. */
   async applyWith(text: string, by: TestNode, flags: string): Promise<Ran> {
     await put(by, this.operator.config(text, this.#version++), '/root/desired.yml')
-    return by.sh(`cluster-os config apply /root/desired.yml ${flags}`)
+    return by.sh(`cluster-os config apply --force /root/desired.yml ${flags}`)
   }
 }

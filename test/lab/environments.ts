@@ -55,7 +55,9 @@ export class Environments {
   /** Sets one key of the configuration to a YAML value, and waits for the nodes. */
   async configure(path: readonly string[], value: string): Promise<void> {
     const text = await this.node.read('cluster-os config show')
-    await this.operated(`config apply ${await this.write(withValue(`${text}\n`, path, value))}`)
+    await this.operated(
+      `config apply --force ${await this.write(withValue(`${text}\n`, path, value))}`,
+    )
   }
 
   /** As in a room without internet. */

@@ -54,7 +54,7 @@ test.before(async () => {
   lab.operator = await Environments.on(lab.node, lab.cluster)
   await lab.cluster.ready('mesh')
   const config = 'groups: {room: {nodes: [node1]}}\nusers: {demo: {groups: [physics]}, ada: {}}\n'
-  await lab.operator.operated(`config apply ${await lab.operator.write(config)}`)
+  await lab.operator.operated(`config apply --force ${await lab.operator.write(config)}`)
   url = await startBareHub(lab.node)
   await lab.node.read(`printf '%s:${PASSWORD}\\n' demo ada | chpasswd
     echo '{"roles": ["monitoring", "accounting"], "hub": ${JSON.stringify(SETTINGS)}}' \\

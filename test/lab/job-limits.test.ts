@@ -7,7 +7,7 @@ import { sbatch, withVariables } from './acceptance/slurm.ts'
 import { addDataDisk, DATA_DISK } from './disks.ts'
 import { untilState } from './jobs.ts'
 import { untilStatus } from './shared.ts'
-import { untilThere } from './wait.ts'
+import { until, untilThere } from './wait.ts'
 
 const test = labSuite('lab/job-limits', { timeoutMs: 900_000 })
 const lab = new ServicesLab(2)
@@ -19,6 +19,8 @@ const sizeOf = (name: string): string => `sinfo -h -p all -n ${name} -o %m`
 const untilShown = (pattern: string): Promise<void> =>
   untilThere(lab.node, `cluster-os status | grep '${pattern}' || ! sleep 1`)
 const waitFor = (file: string): string => `until test -e ~/${file}; do sleep 0.5; done`
+const isPrivate = async (name: string): Promise<boolean> =>
+  (await lab.tryAs('demo', `srun -w ${name} test -e /var/tmp/common`)).exitCode !== 0
 
 test.before(async () => {
   await lab.start('users,shared,slurm', (node) => addDataDisk(node, 1500))
@@ -115,7 +117,7 @@ test('a busy node takes a new size once it is idle, and its role stays healthy',
   const id = await sbatch(lab, 'demo', waitFor('resized'), '-w node2 -o /dev/null')
   await untilState(lab.node, id, 'RUNNING')
   await withVariables(lab, 'slurm', { slurm_reserved_mb: 333 }, async () => {
-    await untilShown('node2: .*takes its new size once it has no job')
+    await untilShown('node2: .*takes its new settings once it has no job')
     await lab.node.read('cluster-os status --wait')
     const after = await lab.node.read(sizeOf('node1'))
     assert.notEqual(after, before)
@@ -125,6 +127,30 @@ test('a busy node takes a new size once it is idle, and its role stays healthy',
     await untilThere(lab.node, `test "$(${sizeOf('node2')})" = ${after}`)
     await lab.as('demo', 'srun -N2 true')
   })
+})
+
+test('a job keeps its /tmp while slurm_private_tmp changes, and later jobs get the new one', async () => {
+  for (const node of lab.nodes) await node.read('touch /var/tmp/common')
+  for (const wanted of [false, true]) {
+    const steps = 'touch /tmp/own; until test -e ~/switched; do srun test -e /tmp/own || exit; done'
+    const id = await sbatch(lab, 'demo', steps, '-w node2 -o log')
+    await untilState(lab.node, id, 'RUNNING')
+    await lab.operator.operated(`config set roles.slurm.vars.slurm_private_tmp ${wanted}`)
+    await untilShown('node2: .*takes its new settings once it has no job')
+    await until('the idle node has changed', async () => (await isPrivate('node1')) === wanted)
+    await lab.as('demo', 'touch switched')
+    await untilState(lab.node, id, 'COMPLETED')
+    await untilThere(lab.nodes[1], 'cmp /etc/slurm/node-job_container.conf /etc/slurm/*.next')
+    assert.equal(await isPrivate('node2'), wanted)
+    await lab.as('demo', 'rm switched')
+  }
+})
+
+test("srun --output replaces an earlier run's file, unless it is told to append", async () => {
+  await lab.as('demo', 'srun -o out echo first; srun -o out echo second')
+  assert.equal(await lab.as('demo', 'cat out'), 'second')
+  await lab.as('demo', 'salloc srun -o out echo third; srun -o out --open-mode=append echo fourth')
+  assert.equal(await lab.as('demo', 'cat out'), 'third\nfourth')
 })
 
 test.run()

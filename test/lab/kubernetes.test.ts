@@ -39,7 +39,7 @@ suite.before(async () => {
   const file = await operator.write(`vars: {lan_address: ${address}, lan_name: room.local}
 roles: {apps: {vars: {apps_group: class}}, jupyterhub: {vars: {jupyterhub_vscode: false}}}
 users: {demo: {groups: [class]}, other: {groups: [class]}}\n`)
-  assert.equal((await operator.operate(`config apply ${file}`)).exitCode, 0)
+  assert.equal((await operator.operate(`config apply --force ${file}`)).exitCode, 0)
   await untilThere(cluster.first, 'test -s /shared/kubernetes/access/other || ! sleep 3')
   await kubernetes.converge(cluster.first)
   Object.assign(lab, { cluster, operator, address })

@@ -70,7 +70,7 @@ async function apply(slips: Slips): Promise<void> {
   for (const [role, [vars]] of Object.entries(slips)) {
     text = withSetting(text, ['roles', role, 'vars'], JSON.stringify(vars))
   }
-  await lab.operate(`config apply ${await lab.operator.write(text)}`)
+  await lab.operate(`config apply --force ${await lab.operator.write(text)}`)
   for (const [, said] of Object.values(slips)) await untilPrinted(lab.node, STATUS, said)
 }
 

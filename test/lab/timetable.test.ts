@@ -71,7 +71,7 @@ roles:
       slurm_timetable: [{nodes: room, hours: ${hours(Date.now(), -60, 60).replace(/^\w+/, 'Mon-Sun')}}]
   accounting: {vars: {accounting_limits: {jobs: 1000}}}
 `)
-  await lab.operate(`config apply ${file}`)
+  await lab.operate(`config apply --force ${file}`)
   await lab.cluster.ready('accounting')
   await lab.node.read('cluster-os status --wait')
 })

@@ -72,14 +72,13 @@ export function buildFolders(files: readonly SourceFile[]): Finding[] {
 /** These are also a layer, a key of the configuration and a folder: only use as a role counts. */
 const ORDINARY_WORDS = ['shared', 'users', 'tools', 'backup', 'system', 'nvidia', 'live']
 
-/** agent/src names no built-in service outside released.ts, and no service imports another. */
+/** agent/src names no built-in service, and no service imports another. */
 export function serviceNames(files: readonly SourceFile[]): Finding[] {
   const names = files.flatMap(({ path }) => /^tasks\/([^/]+)\/role\.yml$/.exec(path)?.[1] ?? [])
   const asRole = String.raw`(?:tasks/|role === '|roles\.\w+\('|'roles', ')`
   const patterns = names.map((name) => (ORDINARY_WORDS.includes(name) ? asRole + name : name))
   const named = new RegExp(patterns.join('|'), 'i')
   return files.filter(inAgent).flatMap(({ path, text }) => {
-    if (path === 'agent/src/cluster/services/released.ts') return []
     const pattern = path.startsWith('tasks/') ? /'\.\.\/\.\.\/\w.*\.ts'/ : named
     return text.split('\n').flatMap((line, at) => {
       const [found] = pattern.exec(line) ?? []

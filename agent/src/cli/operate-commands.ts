@@ -1,5 +1,5 @@
 // The rows of the commands that do a whole job in one step.
-import { RELEASED } from '../cluster/services/released.ts'
+import { providerOf } from '../cluster/services/providers.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
 import { ClusterError } from '../shared/errors.ts'
@@ -151,7 +151,7 @@ async function upgrade(
   context: CommandContext,
 ): Promise<number> {
   if (flags.system === true) {
-    return (await loadBundled(RELEASED.updatesRole, 'upgrade')).command(words, flags, context)
+    return (await loadBundled(providerOf('updates').role, 'upgrade')).command(words, flags, context)
   }
   if (flags.force === true) warn('--force has no effect without --system')
   if (flags.cancel === true) {

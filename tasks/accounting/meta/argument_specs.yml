@@ -5,19 +5,18 @@ argument_specs:
       accounting_default_time:
         description: The time limit of a job that names none; less where the user's maximum is less.
         type: str
+        default: 1d
         context: &time
           units: {m: 1, h: 60, d: 1440}
           min: 1
           max: 525600
           also: [unlimited]
           takes: 'a time from 1m to 365d, such as 30m, 12h or 7d, or unlimited'
-          default_text: '`1d`; `unlimited` in a cluster that was created without this role'
       accounting_max_time:
         description: The longest time limit.
         type: str
-        context:
-          <<: *time
-          default_text: '`7d`; `unlimited` in a cluster that was created without this role'
+        default: 7d
+        context: *time
       accounting_limits:
         description: The most that each user has in use at once.
         type: dict

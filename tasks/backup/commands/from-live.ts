@@ -2,12 +2,11 @@
 import { clusterNames, operatorFolder } from '../../../agent/src/cli/common/operator-keys.ts'
 import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
 import { type Desired, parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { migrated } from '../../../agent/src/cluster/config/migration.ts'
 import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
 import type { Cluster } from '../../../agent/src/cluster/identity/files/cluster-file.ts'
-import { isLive, RELEASED } from '../../../agent/src/cluster/services/released.ts'
+import { isLive, LIVE } from '../../../agent/src/cluster/services/first-choices.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-
-const { role: LIVE } = RELEASED.live
 
 /** Those that this operator has keys of. */
 export const liveClusters = (context: CommandContext): Cluster[] =>
@@ -15,7 +14,7 @@ export const liveClusters = (context: CommandContext): Cluster[] =>
     .map((cluster) => operatorFolder({ cluster }, context).cluster())
     .filter(({ services }) => isLive(services))
 
-type Secret = Pick<Cluster, 'discoverySecret'>
+type Keys = Pick<Cluster, 'discoverySecret' | 'services'>
 
 /**
  * The saved configuration for the cluster `to`, which keeps its own end time. Another cluster
@@ -24,14 +23,14 @@ type Secret = Pick<Cluster, 'discoverySecret'>
 export function carriedOver(
   saved: string,
   active: Desired,
-  from: Secret,
-  to: Secret,
+  from: Keys,
+  to: Keys,
 ): { text: string; leftOut: string[] } {
   const { roles } = parseDesired(saved, 'the saved configuration')
-  const own = active.roles.get(LIVE)
-  let text = saved
-  if (own !== undefined || roles.has(LIVE)) {
-    text = withSetting(text, ['roles', LIVE], own && JSON.stringify({ vars: own.vars }))
+  const own = active.roles.get(LIVE.role)
+  let text = migrated(saved, from.services ?? [])
+  if (own !== undefined || roles.has(LIVE.role)) {
+    text = withSetting(text, ['roles', LIVE.role], own && JSON.stringify({ vars: own.vars }))
   }
   if (Buffer.compare(from.discoverySecret, to.discoverySecret) === 0) return { text, leftOut: [] }
   const leftOut = [...roles.values()].filter(({ bundle }) => bundle).map(({ name }) => name)

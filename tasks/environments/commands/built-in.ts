@@ -1,10 +1,10 @@
 // The environment that comes with Cluster-OS, which `env add` takes without a file.
 import { join } from 'node:path'
 import { installationFolder } from '../../../agent/src/cli/common/installed-program.ts'
-import { RELEASED } from '../../../agent/src/cluster/services/released.ts'
+import { providerOf } from '../../../agent/src/cluster/services/providers.ts'
 import { type Recipe, readRecipe } from './recipe.ts'
 
-export const BUILT_IN: string = RELEASED.firstEnvironment.name
+export const BUILT_IN: string = providerOf('first_environment').name
 
 const PLATFORM = 'linux-64'
 

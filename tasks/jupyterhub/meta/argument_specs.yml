@@ -52,9 +52,8 @@ argument_specs:
           cpus: {type: float, context: {min: 0}}
           memory: {type: float, context: {unit: GiB, min: 0}}
           gpus: {type: float, context: {min: 0}}
-        context:
-          strict: true
-          default_text: '`{cpus: 8, memory: 32, gpus: 2}`; none in a cluster that was created without `monitoring`'
+        default: {cpus: 8, memory: 32, gpus: 2}
+        context: {strict: true}
       jupyterhub_max_hours:
         description: The longest time that a user may ask for.
         type: float

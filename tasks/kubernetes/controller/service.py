@@ -33,6 +33,7 @@ from .limits import pods_mb
 from .member import LEAVING, Member, distribution_of, grant_for
 from .node_names import write_node_names
 from .plan import Plan, current_plan, is_safe, is_usable, stored_plan, with_usable_nodes
+from .resize import would_end_pods
 
 STARTUP_GRACE_S = 180
 # A server counts as working for this long after its last good health check.
@@ -65,6 +66,8 @@ class Service(Controller):
         self.register_at = 0.0
         # Of the programs and settings that the units should run with.
         self.stamp = ""
+        # The node keeps its size until its pods fit the new one.
+        self.is_resizing = False
         # The id of the proposed change, once this node has accepted it.
         self.accepted = ""
         self.snapshot_failure = ""
@@ -104,6 +107,9 @@ class Service(Controller):
         version += " mutating" * settings.get("mutating", False)
         digest = hashlib.sha256(version.encode()).hexdigest()[:8]
         self.stamp = f"{digest} {settings['reserved_cpus']} {settings['reserved_mb']}"
+        self.is_resizing = self.must_keep_size(view.me, digest)
+        if self.is_resizing:
+            self.stamp = member.stamp
         if plan is None or plan.distribution != self.name:
             raise Waiting("waiting for the choice of the first server")
         if member.cluster not in ("", plan.cluster):
@@ -111,6 +117,16 @@ class Service(Controller):
         self.enrol(view, plan, settings)
         self.start(view, plan, settings)
         self.check(view, plan, settings)
+
+    def must_keep_size(self, me: Node, digest: str) -> bool:
+        """Whether only the size has changed, and the node's pods do not fit the new one."""
+        if self.stamp == self.member.stamp or not self.member.stamp.startswith(digest):
+            return False
+        size = self.settings["reserved_cpus"], pods_mb(self.settings, self.member.is_server)
+        try:
+            return would_end_pods(Api((self.via or me).ipv4), me.name, *size)
+        except ApiFailure:
+            return True
 
     def forget(self) -> None:
         if self.member.cluster:
@@ -299,6 +315,7 @@ class Service(Controller):
             names = [f"{n.name}{'' if n.is_up else ' (down)'}" for n in plan.nodes(view)]
             status = f"{self.name}, servers: {', '.join(names)}"
             status += "; k3s is not run by this project's tests" * (self.name == "k3s")
+            status += f"; {view.me.name} takes its new size once its pods fit" * self.is_resizing
         serving = f"{member.cluster}/{member.epoch}" if self.is_serving() else ""
         is_actor = view.servers is not None and view.servers.actor == view.me.id
         return {
@@ -333,4 +350,7 @@ class Service(Controller):
 
 
 def mismatch(founded: str) -> str:
-    return f"the cluster was founded with {founded}; to change that, switch it off and purge it"
+    return (
+        f"the cluster was founded with {founded}: set kubernetes_distribution to that, "
+        "or to change it, switch the role off and purge it"
+    )

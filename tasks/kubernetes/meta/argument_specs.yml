@@ -5,8 +5,8 @@ argument_specs:
       kubernetes_distribution:
         description: Choose before the cluster is founded. `upstream` needs the role `environments`.
         type: str
-        default: k3s
-        choices: [k3s, upstream]
+        default: upstream
+        choices: [upstream, k3s]
       kubernetes_replace_after:
         description: How long a server may be down before a worker replaces it.
         type: float

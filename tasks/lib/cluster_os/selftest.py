@@ -73,7 +73,7 @@ class Jobs:
     def __init__(self, request: Request, feature: str = "") -> None:
         """Counts the nodes of this architecture, and with `feature` only those that have it."""
         if "slurm" not in request.built_in:
-            raise Skipped("the built-in role slurm is off")
+            raise Skipped("the role slurm is off")
         if not os.path.exists("/etc/slurm/slurm.conf"):
             raise Failure("SLURM is not set up on this node; run the test on one of its nodes")
         # sinfo counts the cores that are reserved for Kubernetes as idle.

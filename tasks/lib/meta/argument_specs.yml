@@ -5,17 +5,15 @@ argument_specs:
       user_limits:
         description: Switches on the default limits of each user's jobs, logins and builds.
         type: bool
-        default: false
+        default: true
         context:
           read_by: [users, slurm, environments]
-          default_text: '`true`; `false` in a cluster from an earlier release or from `cluster init --services none`'
       memory_budget:
         description: Divides each node's memory between the system, jobs, pods and logins, so that the parts add up.
         type: bool
-        default: false
+        default: true
         context:
           read_by: [users, slurm, kubernetes]
-          default_text: '`true`; `false` in a cluster from 1.0 or earlier, or from `cluster init --services none`'
       memory_for_logins:
         description: With `memory_budget`, the part of all logins together on a node that also runs jobs or pods.
         type: float

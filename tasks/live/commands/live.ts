@@ -14,7 +14,7 @@ import {
   putPrivate,
   refuseOverwrite,
 } from '../../../agent/src/cluster/identity/files/operator-store.ts'
-import { RELEASED } from '../../../agent/src/cluster/services/released.ts'
+import { providerOf } from '../../../agent/src/cluster/services/providers.ts'
 import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
@@ -52,12 +52,12 @@ export async function command(
   if (flags.out === undefined) throw usage('live prepare needs --out FILE', 'name a new file')
   const [file, zone] = [placeOf(flags.out), flags.timezone]
   refuseOverwrite([file], flags.force === true)
-  const { live, timezone, title } = RELEASED
+  const [live, timezone, title] = [providerOf('live'), providerOf('timezone'), providerOf('title')]
   const until = checkedUntil(flags.until ?? 'none')
   if (zone !== undefined && !isTimeZone(zone)) {
     throw usage(`there is no time zone ${zone}`, 'see: timedatectl list-timezones')
   }
-  let text = withSetting('', ['roles', live.role, 'vars', live.until], until)
+  let text = withSetting('', ['roles', live.role, 'vars', live.setting], until)
   // The boot sets the zone, so it needs no role.
   if (zone !== undefined) text = withSetting(text, ['vars', timezone.setting], zone)
   if (services.includes(title.role)) {

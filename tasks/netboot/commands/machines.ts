@@ -2,7 +2,7 @@
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { checkedSerials } from '../../../agent/src/cli/image/sources.ts'
 import { issueSeed, seedTerms } from '../../../agent/src/cli/operator/seed.ts'
-import { isLive } from '../../../agent/src/cluster/services/released.ts'
+import { isLive } from '../../../agent/src/cluster/services/first-choices.ts'
 import { escapeJson } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fingerprintOf, seal } from './seal.ts'

@@ -5,7 +5,7 @@ import { checkSource, packedFor, verify } from '../../../agent/src/cli/image/sou
 import { memberName } from '../../../agent/src/cli/node/health.ts'
 import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
 import { parseDuration } from '../../../agent/src/cluster/identity/dates.ts'
-import { isLive } from '../../../agent/src/cluster/services/released.ts'
+import { isLive } from '../../../agent/src/cluster/services/first-choices.ts'
 import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
 import { ClusterError } from '../../../agent/src/shared/errors.ts'
 import { fileBytes, LargeFile } from '../../../agent/src/shared/sys/large-files.ts'

@@ -14,6 +14,7 @@ from cluster_os.view import Values, View
 
 from . import cpus, ends, fill_guard, job_processes, leftovers, slurm, watch
 from .members import RESIZING, AbsentNodes, Registration
+from .private_tmp import keep_common_tmp
 from .recovery import BY_SLURM, Recovery, resume_command
 from .rooms import Rooms
 from .saver import Saver
@@ -69,6 +70,7 @@ class Slurm(Controller):
     max_retry_s = 5
 
     def __init__(self) -> None:
+        keep_common_tmp(ETC)
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
         self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
@@ -223,7 +225,7 @@ class Slurm(Controller):
         # Each node checks itself again when slurmctld has started anywhere.
         started = invocation("slurmctld.service")[:8]
         notes = [
-            "it takes its new size once it has no job and no lesson" * RESIZING.exists(),
+            "it takes its new settings once it has no job and no lesson" * RESIZING.exists(),
             fill_guard.last_stop(),
         ]
         return {

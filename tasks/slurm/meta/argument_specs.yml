@@ -56,17 +56,13 @@ argument_specs:
           takes: 'an absolute path outside /shared, without spaces or a last slash'
       slurm_private_tmp:
         description: >-
-          Each job has its own `/tmp`, `/var/tmp` and `/dev/shm`, which end with it. Change it while no job runs.
+          Each job has its own `/tmp`, `/var/tmp` and `/dev/shm`, which end with it. A node takes a change once it is idle.
         type: bool
-        default: false
-        context:
-          default_text: '`true`; `false` in a cluster from 1.0 or earlier, or from `cluster init --services none`'
+        default: true
       slurm_salloc_shell:
         description: '`salloc` without a command opens its shell on the first reserved node, not where it was typed.'
         type: bool
-        default: false
-        context:
-          default_text: '`true`; `false` in a cluster from 1.0 or earlier, or from `cluster init --services none`'
+        default: true
       slurm_stop_filling_jobs:
         description: Stops a job that is about to fill `/shared` or its node's scratch space.
         type: bool

@@ -5,10 +5,8 @@ argument_specs:
       user_ports:
         description: Who reaches the ports that users open. `lan` opens them to everybody.
         type: str
-        default: lan
+        default: members
         choices: [members, lan]
-        context:
-          default_text: '`members`; `lan` in a cluster from an earlier release or from `cluster init --services none`'
       lan_ports:
         description: >-
           Ports that are open on purpose, even a user's or one of `mesh_ports`. mosh needs `60000-61000/udp`. List the

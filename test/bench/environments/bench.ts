@@ -77,7 +77,7 @@ async function peakMib(megabytes: number): Promise<number> {
   await first.read(`head -c ${megabytes}000000 /dev/urandom >/root/data`)
   const sha256 = await first.read('cluster-os artifact add /root/data')
   const pinned = `roles: {environments: {artifacts: {data: ${sha256}}}}\n`
-  await operator.operated(`config apply ${await operator.write(pinned)}`)
+  await operator.operated(`config apply --force ${await operator.write(pinned)}`)
   await untilThere(second, `test -e /var/lib/cluster-os/state/artifacts/${sha256}`)
   const status = await second.read('cat /proc/$(systemctl show -P MainPID cluster-os)/status')
   await onAll('rm -f /root/data')

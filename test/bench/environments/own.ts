@@ -24,7 +24,7 @@ export function ownRows(cluster: Cluster, node: TestNode, operatorOf: () => Envi
     if ((await node.sh(`test -e ${LOCAL}`)).exitCode === 0) return
     const operator = operatorOf()
     const config = 'roles: {users: {state: on}, shared: {state: on}}\nusers: {demo: {}}\n'
-    await operator.operated(`config apply ${await operator.write(config)}`)
+    await operator.operated(`config apply --force ${await operator.write(config)}`)
     await cluster.ready('shared')
     await node.read(asDemo(`echo '${FILE}' >mine.yml && cluster-os env add mine mine.yml`))
     await node.read(`cp -a ${PREFIX} ${LOCAL}`)

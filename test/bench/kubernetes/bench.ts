@@ -81,7 +81,9 @@ async function idle(): Promise<Pair> {
 
 async function keepOnly(...kept: readonly string[]): Promise<void> {
   const off = SERVICES.filter((role) => !kept.includes(role)).map((role) => `${role}: {state: off}`)
-  await operator.operated(`config apply ${await operator.write(`roles: {${off.join(', ')}}\n`)}`)
+  await operator.operated(
+    `config apply --force ${await operator.write(`roles: {${off.join(', ')}}\n`)}`,
+  )
 }
 
 async function slurmDeaths(): Promise<number> {

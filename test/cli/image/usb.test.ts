@@ -52,6 +52,7 @@ function withPackedFiles(): void {
     { service: 'jupyterhub', title: 'the hub', files: ['role.jupyter.env'] },
     { service: 'kubernetes', title: 'k3s', distribution: 'k3s', files: [] },
     { service: 'kubernetes', title: 'upstream', distribution: 'upstream', files: ['up.env'] },
+    { service: 'tools', title: 'conda', files: [] },
     { service: 'nvidia', title: 'the driver', files: [] },
   ]
   writeFileSync(at('release/n.packed.json'), JSON.stringify({ format: 1, parts }))
@@ -73,11 +74,11 @@ test("the stick has the services' and the site's packed files, and usb says what
   writeFileSync(at('digits'), packedFile('DATA-digits', 'any'))
   const said = await done(`${USB} --env HOME/mine --data HOME/digits`)
   assert.deepEqual(said.match(/.*internet.*/g), [
-    "kubernetes will need internet: the image's folder lacks k3s",
+    "tools will need internet: the image's folder lacks conda",
   ])
   assert.equal(
     sh('mdir -b -i stick@@3M ::packed'),
-    '::/packed/role.jupyter.env\n::/packed/science.env\n::/packed/DATA-digits.env\n',
+    '::/packed/role.jupyter.env\n::/packed/up.env\n::/packed/science.env\n::/packed/DATA-digits.env\n',
   )
   writeFileSync(at('release/role.jupyter.env'), 'other')
   assert.match((await failed(`${USB} --force`)).message, /role\.jupyter\.env is damaged/)

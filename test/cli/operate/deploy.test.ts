@@ -223,7 +223,7 @@ async function applyFile(
 }
 
 for (const [how, flags, answer, questions] of [
-  ['without a terminal', '', undefined, 0],
+  ['with --force and no terminal', '--force', undefined, 0],
   ['with --force', '--force', 'no', 0],
   ['after a yes', '', 'y', 1],
 ] as const) {
@@ -242,15 +242,25 @@ test('a file without users changes nothing on a terminal unless that is confirme
   await active(1)
   for (const text of ['', '# nothing\n', '{}\n', 'vars: {a: 1}\nusers:\n']) {
     const { error, stderr } = await applyFile(text, '', '')
-    assert.match(String(error), /not confirmed/)
+    assert.match(String(error), /would remove the users ada, bob; nothing was changed/)
     assert.match(stderr, /removes all 2 users/)
     const checked = await applyFile(text, '--check', '')
     assert.deepEqual([checked.exitCode, checked.asked, checked.stderr], [0, 0, stderr])
   }
   assert.match((await call(there('config unset users --check'))).stderr, /removes all 2 users/)
-  const one = await applyFile('users: {ada: {}}\n', '', '')
-  assert.deepEqual([one.exitCode, one.asked, one.stderr], [0, 0, ''])
-  assert.match(await active(2), /ada/)
+})
+
+test('without a terminal, a file that lacks a user is refused unless it is forced', async () => {
+  await applyFile('users: {ada: {}, bob: {}}\n')
+  await active(1)
+  assert.match(String((await applyFile('')).error), /would remove the users ada, bob;/)
+  const lacking = 'users: {ada: {}, eve: {}}\n'
+  assert.match(String((await applyFile(lacking)).error), /would remove the user bob;/)
+  assert.equal((await applyFile(lacking, '--force')).exitCode, 0)
+  assert.deepEqual(
+    parseDesired(await active(2), 'active').users?.map(({ name }) => name),
+    ['ada', 'eve'],
+  )
 })
 
 test('an empty file that is signed without the cluster gives a warning', async () => {

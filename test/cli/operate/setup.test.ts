@@ -32,7 +32,6 @@ test.before.each(() => {
 
 test('with flags alone it writes a stick for the tested combination, then wants a node', async () => {
   const said = await done(`${STICK} ${WITH}`)
-  assert.match(said, /only this combination has been run/)
   assert.match(said, /^\$ cluster-os cluster init --name room --kubernetes upstream/m)
   assert.doesNotMatch(said, /To add nodes|Copy it to/)
   const { services, wifi, sshKeys } = seedOnStick()

@@ -88,7 +88,7 @@ test('a machine with cgroups confines its jobs, in every release', async () => {
     for (const line of [
       'ProctrackType=proctrack/cgroup',
       'ConstrainRAMSpace=yes',
-      'RealMemory=15200',
+      'RealMemory=12610',
       'PartitionName=big Nodes=set_big',
     ]) {
       assert.ok(text.includes(line), `${version}: ${line}`)
@@ -97,13 +97,13 @@ test('a machine with cgroups confines its jobs, in every release', async () => {
 })
 
 test("Kubernetes' share is left out, unless the node is too small for it", async () => {
-  const both = { cluster_os_roles: ['kubernetes', 'slurm'] }
+  const both = { cluster_os_roles: ['kubernetes', 'slurm'], memory_budget: false }
   assert.match((await render('24.11.5-4', { cores: '8' }, both)).text, /=11200 CoreSpecCount=2/)
   const small = await render('24.11.5-4', { cores: '8', memory_mb: '3000' }, both)
   assert.match(small.text, /RealMemory=2744(?! CoreSpec)/)
 })
 
-const BUDGET = { cluster_os_roles: ['kubernetes', 'slurm'], memory_budget: true }
+const BUDGET = { cluster_os_roles: ['kubernetes', 'slurm'] }
 
 /** The MiB of the system, jobs, pods and logins. */
 async function partsOf(memoryMb: number, vars: object = {}): Promise<number[]> {
@@ -250,26 +250,25 @@ test('a wake timeout of 1h becomes seconds', async () => {
   assert.match((await render('24.11.5-4', {}, vars)).text, /ResumeTimeout=3600\b/)
 })
 
-test("a user's jobs are limited only by user_limits or by the setting", async () => {
+test("a user's jobs are limited, unless user_limits or the setting lifts that", async () => {
   const rows: [object, RegExp][] = [
-    [{}, /MAX_USER_JOBS = nil/],
-    [{ user_limits: true }, /MAX_USER_JOBS = 5000\b/],
-    [{ user_limits: true, slurm_settings: { MaxJobCount: 30_000 } }, /MAX_USER_JOBS = 15000\b/],
-    [{ user_limits: true, slurm_user_jobs: 'unlimited' }, /MAX_USER_JOBS = nil/],
+    [{ user_limits: false }, /MAX_USER_JOBS = nil/],
+    [{}, /MAX_USER_JOBS = 5000\b/],
+    [{ slurm_settings: { MaxJobCount: 30_000 } }, /MAX_USER_JOBS = 15000\b/],
+    [{ slurm_user_jobs: 'unlimited' }, /MAX_USER_JOBS = nil/],
     [{ slurm_user_jobs: 20 }, /MAX_USER_JOBS = 20\b/],
     [{ slurm_user_jobs: 'many' }, /slurm_user_jobs takes/],
   ]
   for (const [vars, line] of rows) assert.match((await render('24.11.5-4', {}, vars)).text, line)
 })
 
-test("salloc's shell is on the reserved node only by the setting, and a site's own key wins in any case", async () => {
-  const on = { slurm_salloc_shell: true }
-  assert.match((await render('24.11.5-4', {}, on)).text, /LaunchParameters=use_interactive_step/)
-  const { text } = await render('24.11.5-4')
+test("salloc's shell is on the reserved node unless that is switched off, and a site's own key wins in any case", async () => {
+  assert.match((await render('24.11.5-4')).text, /LaunchParameters=use_interactive_step/)
+  const { text } = await render('24.11.5-4', {}, { slurm_salloc_shell: false })
   assert.match(text, /MaxArraySize=100001/)
   assert.doesNotMatch(text, /LaunchParameters/)
   const slurm_settings = { maxarraysize: 50, LAUNCHPARAMETERS: 'test_exec' }
-  const own = await render('24.11.5-4', {}, { ...on, slurm_settings })
+  const own = await render('24.11.5-4', {}, { slurm_settings })
   assert.deepEqual(
     [...new Set(own.text.match(/(?:maxarraysize|launchparameters)=\w+/gi))].toSorted(),
     ['LAUNCHPARAMETERS=test_exec', 'maxarraysize=50'],
@@ -316,8 +315,8 @@ test('an array that is refused is told its limit', async () => {
   const rows: [object, string, RegExp][] = [
     [{}, '1-2000,2020-2024,100000%4', /^$/],
     [{}, '7,100001', /highest index of an array is 100000 /],
-    [{}, '1-20000', /holds 10000 jobs/],
-    [{ user_limits: true }, '1-20000', /may have 5000 jobs/],
+    [{ user_limits: false }, '1-20000', /holds 10000 jobs/],
+    [{}, '1-20000', /may have 5000 jobs/],
     [{ slurm_settings: { maxarraysize: 50 } }, '[1-50:7]', /highest index of an array is 49 /],
     [{ slurm_settings: { MaxArraySize: '200k' } }, '150000', /^$/],
     [{ slurm_settings: { SchedulerParameters: 'max_array_tasks=9' } }, '1-10', /have 9 tasks/],

@@ -1,4 +1,4 @@
-// The firewall of the role mesh, on a cluster that began without the setting `user_ports`.
+// The firewall of the role mesh, on a cluster that began with `--services none`.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { $ } from '../../../tooling/command.ts'
@@ -13,7 +13,7 @@ let node: TestNode
 
 /** By port, the owner of its server: root, a local account, and two users of the cluster. */
 const OWNERS = { 7000: 0, 7001: 1000, 7002: 23_456, 7003: 70_000 }
-const USERS = 'users: {far: {uid: 70000}}\n'
+const USERS = 'roles: {users: {}}\nusers: {near: {uid: 23456}, far: {uid: 70000}}\n'
 
 const SERVER = `import contextlib, socket, sys, threading
 address = ("::", int(sys.argv[1]))
@@ -68,14 +68,15 @@ const test = scenario<{ cluster: Cluster }>('firewall', async (lab) => {
   }
 })
 
-test("without the setting, users' ports are open and doctor names them", async () => {
+test("with user_ports: lan, users' ports are open and doctor names them", async () => {
+  await configure('user_ports: lan')
   await assertOpen(7000, 7001, 7002, 7003)
   const { stdout } = await node.sh('cluster-os doctor')
-  assert.match(stdout, /no role has declared .*7002\/tcp \(python3, uid 23456\)/)
+  assert.match(stdout, /no role has declared .*7002\/tcp \(python3, (?:uid 23456|near)\)/)
 })
 
-test("with it, users' ports answer members and SSH tunnels only, also in a flood", async () => {
-  await configure('user_ports: members')
+test("by default, users' ports answer members and SSH tunnels only, also in a flood", async () => {
+  await configure('')
   const flood = Array.from({ length: 300 }, (): Target => ['tcp', node.ipv4, 7002])
   assert.deepEqual(await answering(node, flood), [])
   await assertOpen(7000, 7001)
@@ -91,7 +92,7 @@ test("with it, users' ports answer members and SSH tunnels only, also in a flood
 test('lan_ports opens a port, and doctor reports a wrong entry', async () => {
   // As a template, it passes the check before signing.
   const wrong = '"7003 accept; } {{ 1 }}"'
-  await configure(`user_ports: members, lan_ports: [7000-7002, 7000-7002/udp, ${wrong}]`)
+  await configure(`lan_ports: [7000-7002, 7000-7002/udp, ${wrong}]`)
   await assertOpen(7000, 7001, 7002)
   const { exitCode, stdout } = await node.sh('cluster-os doctor')
   assert.equal(exitCode, 1)

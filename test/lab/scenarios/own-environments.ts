@@ -221,7 +221,7 @@ many(
 
 many('switching the role off leaves no mount, module, socket or cache', async () => {
   const off = 'roles: {environments: {state: off}, slurm: {state: off}}'
-  await operator.operated(`config apply ${await operator.write(off)}`)
+  await operator.operated(`config apply --force ${await operator.write(off)}`)
   const left =
     `/opt/cluster-os/envs/* /opt/cluster-os/modules/* /run/cluster-os-environments/user.sock
     /var/cache/cluster-os-environments`.replace('\n', '')

@@ -68,7 +68,7 @@ async function assertOthersGoOn(): Promise<void> {
 test.before(async () => {
   await lab.start('users,shared,slurm,system,environments,kubernetes,jupyterhub')
   await copyPacked(lab.node, await packedFor(['nbgrader']))
-  await lab.operator.operated(`config apply ${await lab.operator.write(CONFIG)}`)
+  await lab.operator.operated(`config apply --force ${await lab.operator.write(CONFIG)}`)
   shop = await Workshop.open('none')
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
   await $`truncate --size 400M ${shop.at('scratch')}`

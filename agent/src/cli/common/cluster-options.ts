@@ -1,5 +1,5 @@
 // The flags of the commands that ask or change a cluster.
-import { RELEASED } from '../../cluster/services/released.ts'
+import { DISTRIBUTION } from '../../cluster/services/first-choices.ts'
 import { type Option, saying } from './option.ts'
 
 /** Options that select and unlock the signing key. */
@@ -33,7 +33,7 @@ const OPERATING = {
     ['--name <name>', 'init: the name of the cluster (cluster)'],
     ['--here', 'init: make this machine the first member; needs --root-key'],
     ['--ipv4 <network>', 'init: the mesh network, 10.A.0.0/16'],
-    [`--${RELEASED.distribution.flag} <distribution>`, 'init: k3s (the default) or upstream'],
+    [`--${DISTRIBUTION.role} <distribution>`, 'init: upstream (the default) or k3s'],
     ['--services <names>', 'init: the built-in services that are on: all, none or a list (all)'],
     ['--no-science', 'init: sticks and setup leave out the environment science'],
     ['--live', 'init: its machines run from memory, started by usb --live'],
@@ -180,7 +180,7 @@ export const CLUSTER_OPTIONS = {
   logs: [['-D, --diff', 'show every event of every node, with the differences'], ...FOLLOWING],
   config: [
     ...WHOSE,
-    ['--force', 'overwrite existing files; apply, edit: remove all users without asking'],
+    ['--force', 'overwrite existing files; apply, edit: remove users without asking'],
     ['--replaces <version>', 'apply: the active version, if no local agent is running'],
     ['--json', 'show, settings, history: print JSON'],
     ['-C, --check', 'apply, set, unset, edit, revert: show the difference only'],

@@ -27,7 +27,7 @@ import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts
 import { refuseWrongSettings, warnOfSettings } from '../role-settings/check.ts'
 import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
-import { confirmWipe, warnOfWipe } from './wipe.ts'
+import { confirmRemovals, warnOfWipe } from './wipe.ts'
 
 export interface ConfigFlags extends OperatingFlags, WaitFlags {
   readonly json?: boolean
@@ -75,7 +75,8 @@ export async function applyConfig(
       : document
   await refuseLosses(text, view, flags, context)
   await refuseWrongSettings(text, view, flags, context)
-  if (warnOfWipe(text, view)) await confirmWipe(flags, context)
+  warnOfWipe(text, view)
+  await confirmRemovals(text, view, flags, context)
   const act = flags.check === true ? checkDocument : applyDocument
   return act({ signed, document: text, name: file }, view, flags, context)
 }

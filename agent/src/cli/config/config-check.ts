@@ -15,6 +15,7 @@ import {
   withServices,
 } from '../../cluster/config/document.ts'
 import { withEntries } from '../../cluster/config/edit.ts'
+import { migrated } from '../../cluster/config/migration.ts'
 import { gidOf } from '../../cluster/config/users.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
 import { MAX_ROLES } from '../../cluster/protocol/election.ts'
@@ -112,10 +113,14 @@ function servicesToName(wanted: Desired, { documents, services = [] }: ConfigVie
   return unnamed.every((name) => after.has(name)) ? [] : unnamed
 }
 
-/** Adds an entry for each default service, if the document's own roles would switch one off. */
+/**
+ * Adds an entry for each default service, if the document's own roles would switch one off, and
+ * the settings without which stored data would be stranded.
+ */
 export function withServicesNamed(document: string, view: ConfigView): string {
   const names = servicesToName(parseDesired(document, 'the document'), view)
-  return withEntries(document, 'roles', new Map(names.map((name) => [name, '{}'])))
+  const named = withEntries(document, 'roles', new Map(names.map((name) => [name, '{}'])))
+  return migrated(named, view.services ?? [], view.documents.at(-1)?.text ?? '')
 }
 
 /** Only a document that is already signed can fail this. */

@@ -6,7 +6,7 @@ import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import { withoutKey, withValue } from '../../cluster/config/edit.ts'
 import { putPrivate } from '../../cluster/identity/files/operator-store.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -28,7 +28,7 @@ import {
 } from './config-apply.ts'
 import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
-import { confirmWipe, warnOfWipe } from './wipe.ts'
+import { confirmRemovals, warnOfWipe } from './wipe.ts'
 
 const SOURCE = 'the configuration'
 
@@ -55,7 +55,7 @@ export async function enableRoles(
 ): Promise<number> {
   if (roles.length === 0) {
     throw new ClusterError('USAGE', 'config enable needs the name of a role', {
-      hint: `for example: cluster-os config enable ${Object.keys(RELEASED.addedLater).join(' ')}`,
+      hint: `for example: cluster-os config enable ${providerOf('jobs').role}`,
     })
   }
   waitLimitMs({ ...flags, wait: flags.wait !== false })
@@ -126,7 +126,8 @@ export async function changeConfig(
   const change = { ...given, document }
   await refuseLosses(document, now, flags, context)
   if (given.isEarlier !== true) await refuseWrongSettings(document, now, flags, context)
-  if (warnOfWipe(document, now) && given.isFile === true) await confirmWipe(flags, context)
+  warnOfWipe(document, now)
+  if (given.isFile === true) await confirmRemovals(document, now, flags, context)
   const inForce = now.documents.at(-1)
   if (flags.check === true) return checkDocument(change, now, flags, context)
   const { timeout: _, ...rest } = flags

@@ -1,5 +1,5 @@
-// Guards against a document that removes every user, as the empty file of a failed
-// `config show > FILE` does. Scripts only get the warning, so their exit codes stay.
+// Guards against a document that removes users, as an outdated copy does, or the empty file of a
+// failed `config show > FILE`.
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -15,8 +15,8 @@ function isEmpty(document: string): boolean {
   return root?.kind !== 'mapping' || root.entries.length === 0
 }
 
-/** Returns whether the document removes all users. Without `view`, the active one is unknown. */
-export function warnOfWipe(document: string, view: ConfigView | undefined): boolean {
+/** Without `view`, the active one is unknown. */
+export function warnOfWipe(document: string, view: ConfigView | undefined): void {
   const active = view?.documents.at(-1)?.text ?? ''
   const count = parseDesired(active, SOURCE).users?.length ?? 0
   const isWipe = count > 0 && (parseDesired(document, SOURCE).users?.length ?? 0) === 0
@@ -26,17 +26,28 @@ export function warnOfWipe(document: string, view: ConfigView | undefined): bool
   } else if (isWipe) warn(`${EMPTY}: it removes ${users}, and every group and setting`)
   else if (view === undefined) warn(`${EMPTY}: it removes every user, group and setting`)
   else if (!isEmpty(active)) warn(`${EMPTY}: it removes every group and setting`)
-  return isWipe
 }
 
-/** Asks only on a terminal. Throws USAGE unless the answer is yes. */
-export async function confirmWipe(
+const MAX_NAMED = 10
+
+const namesIn = (document: string): string[] =>
+  (parseDesired(document, SOURCE).users ?? []).map(({ name }) => name)
+
+/** Throws USAGE if the document lacks an active user, unless that is forced or confirmed. */
+export async function confirmRemovals(
+  document: string,
+  { documents }: ConfigView,
   flags: { readonly check?: boolean; readonly force?: boolean },
   { ask }: CommandContext,
 ): Promise<void> {
-  if (ask === undefined || flags.check === true || flags.force === true) return
-  if (/^y(?:es)?$/i.test((await ask('Remove all users? [y/N] ', false)).trim())) return
-  throw new ClusterError('USAGE', 'removing all users was not confirmed; nothing was changed', {
-    hint: 'start from the active configuration: cluster-os config show > cluster.yml; --force does not ask',
+  const kept = new Set(namesIn(document))
+  const removed = namesIn(documents.at(-1)?.text ?? '').filter((name) => !kept.has(name))
+  if (removed.length === 0 || flags.check === true || flags.force === true) return
+  const more = removed.length > MAX_NAMED ? ` and ${removed.length - MAX_NAMED} more` : ''
+  const users = `the user${removed.length > 1 ? 's' : ''} ${removed.slice(0, MAX_NAMED).join(', ')}${more}`
+  const answer = await ask?.(`Remove ${users}? [y/N] `, false)
+  if (/^y(?:es)?$/i.test(answer?.trim() ?? '')) return
+  throw new ClusterError('USAGE', `the file would remove ${users}; nothing was changed`, {
+    hint: 'start from the active configuration: cluster-os config show > cluster.yml; to remove them, add --force',
   })
 }

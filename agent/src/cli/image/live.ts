@@ -4,7 +4,8 @@ import { parseDesired } from '../../cluster/config/document.ts'
 import { readSigned } from '../../cluster/config/signed-file.ts'
 import { isDay } from '../../cluster/config/users.ts'
 import type { Seed } from '../../cluster/identity/files/seed-file.ts'
-import { isLive, RELEASED } from '../../cluster/services/released.ts'
+import { isLive, LIVE } from '../../cluster/services/first-choices.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { fileBytes } from '../../shared/sys/large-files.ts'
@@ -13,7 +14,7 @@ import { readIndex } from './packed.ts'
 import { checkSource } from './sources.ts'
 import type { Stick } from './stick.ts'
 
-const { live: LIVE, timezone: TIMEZONE } = RELEASED
+const TIMEZONE = providerOf('timezone')
 const UNTIL = /^(?:none|(2\d{3}-\d\d-\d\d )?(?:[01]?\d|2[0-3]):[0-5]\d)$/
 
 /** The files that lie beside the image. */
@@ -62,7 +63,7 @@ function termsOf(file: string, { operator }: Seed): string[] {
   }
   const { roles, vars } = parseDesired(document, file)
   const read = (role: string, name: string): unknown => roles.get(role)?.vars[name] ?? vars[name]
-  const [zone, until] = [read(TIMEZONE.role, TIMEZONE.setting), read(LIVE.role, LIVE.until)]
+  const [zone, until] = [read(TIMEZONE.role, TIMEZONE.setting), read(LIVE.role, LIVE.setting)]
   return [
     ...(typeof zone === 'string' && /^[\w/+-]+$/.test(zone) ? [`zone ${zone}`] : []),
     ...(typeof until === 'string' ? [`until ${checkedUntil(until)}`] : []),
@@ -89,7 +90,7 @@ export function liveStick(stick: Stick, seed: Seed, config: string | undefined):
     ...stick.artifacts.map((file) => line(`artifacts/${basename(file)}`, file)),
     ...[...packed].map(
       ([name, file]) =>
-        line(`packed/${name}`, file) + (serviceOf(name) === RELEASED.pods.role ? ' pods' : ''),
+        line(`packed/${name}`, file) + (serviceOf(name) === providerOf('pods').role ? ' pods' : ''),
     ),
   ]
   const texts = {

@@ -1,7 +1,7 @@
 // The files that let services start without internet. `make image` lists them in NAME.packed.json,
 // and the installer copies them from the stick to the node.
 import { dirname, join } from 'node:path'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { firstDistribution } from '../../cluster/services/first-choices.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { readTextIfThere } from '../../shared/sys/files.ts'
 import { fileBytes, openToRead } from '../../shared/sys/large-files.ts'
@@ -59,10 +59,9 @@ export function choosePacked(
   { parts }: PackedIndex,
   services: readonly string[],
 ): { readonly files: string[]; readonly missing: Part[] } {
-  const isUpstream = services.includes(RELEASED.distribution.marker)
   const fitting = parts.filter(
     ({ distribution, marker }) =>
-      (distribution === undefined || (distribution === 'upstream') === isUpstream) &&
+      (distribution === undefined || distribution === firstDistribution(services)) &&
       (marker === undefined || services.includes(marker)),
   )
   return {

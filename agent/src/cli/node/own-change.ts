@@ -2,7 +2,7 @@
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { type Desired, parseDesired, withServices } from '../../cluster/config/document.ts'
 import type { ServiceStatus } from '../../cluster/rollout/summary.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 
 export interface ChangedRole {
   readonly role: string
@@ -12,7 +12,10 @@ export interface ChangedRole {
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b)
 
 const entry = ({ roles, users = [] }: Desired, role: string): unknown =>
-  roles.get(role)?.isOff === false && [roles.get(role), role === RELEASED.accountsRole && users]
+  roles.get(role)?.isOff === false && [
+    roles.get(role),
+    role === providerOf('accounts').role && users,
+  ]
 
 /** The roles that `document` changes. None where the change may concern every role. */
 export function changedRoles(

@@ -16,7 +16,6 @@ import { gibibytes } from '../common/format.ts'
 import { table } from '../common/table.ts'
 import { type Health, healthOf, memberName } from './health.ts'
 import { askMembers } from './members.ts'
-import { askOffers, type Offers, suggestions } from './offers.ts'
 import { awaitConverged, serviceRows, type WaitFlags, waitLimitMs } from './services.ts'
 
 export interface StatusFlags extends WaitFlags {
@@ -37,7 +36,7 @@ interface NodeRow {
   readonly notes: readonly string[]
 }
 
-interface Screen extends Status, Health, Offers {
+interface Screen extends Status, Health {
   readonly nodes: readonly NodeRow[]
 }
 
@@ -91,8 +90,7 @@ async function askScreen(flags: StatusFlags, context: CommandContext): Promise<S
   const members = await askMembers(flags, context, true)
   const isHere = (await currentContact()) === undefined
   const status = { ...told, warnings: [...told.warnings, ...(isHere ? rootKeyWarnings(told) : [])] }
-  const offers = await askOffers(status, flags, context)
-  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow), ...offers }
+  return { ...status, ...healthOf(status, members), nodes: members.map(nodeRow) }
 }
 
 /** Checked by the command, because the agent cannot see home folders. */
@@ -127,7 +125,6 @@ function screenText(screen: Screen, isVerbose: boolean, { paint }: CommandContex
   ]
   const next = health === 'converging' ? ['follow it: cluster-os status --wait'] : []
   if (warnings.length > 0) next.push('for the warnings, see also: cluster-os doctor')
-  next.push(...suggestions(screen))
   const sections = [
     `${paint(COLOURS[health], health)}: ${headline(screen)}`,
     table(troubles),

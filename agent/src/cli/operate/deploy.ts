@@ -209,7 +209,7 @@ async function upload(
 
 /** The variables that an agent adds to a play, and the inventory lacks. */
 const AGENT_VARIABLE =
-  /\bcluster_os_(?:artifacts|artifact_folder|departed|groups|group_names|initial_roles|node_id|published|roles|users|user_groups)\b/
+  /\bcluster_os_(?:artifacts|artifact_folder|departed|groups|group_names|node_id|published|roles|users|user_groups)\b/
 
 /** Runs the playbook on the members in check mode. */
 async function predict(

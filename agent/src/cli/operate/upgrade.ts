@@ -17,6 +17,7 @@ import { askMembers } from '../node/members.ts'
 import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
+import { migrateConfig } from './migrate.ts'
 import { NodePackages } from './node-package.ts'
 import { type Installed, upgradePath } from './upgrade-path.ts'
 import { wake } from './wake.ts'
@@ -78,6 +79,7 @@ export async function upgradeCommand(
   const down = members.filter(({ state }) => state === 'dead').map(memberName)
   context.write(`order: ${escapeLine(order.map(memberName).join(', '))}\n`)
   if (down.length > 0) context.write(`down, and skipped: ${escapeLine(down.join(', '))}\n`)
+  if (!isCatchingUp) await migrateConfig(flags, context)
   if (secret === undefined) return 0
   await withPrivateFolder(async (folder) => {
     const packageFor = (architecture: string) => packages.fileFor(architecture, folder)

@@ -26,7 +26,15 @@ import { parsePrefix, prefixOf, prefixText } from '../../cluster/identity/mesh-p
 import { readSettings } from '../../cluster/node/settings.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import { SERVICES } from '../../cluster/services/builtin-roles.ts'
-import { isLive, RELEASED } from '../../cluster/services/released.ts'
+import {
+  DISTRIBUTION,
+  distributionEntry,
+  FIRST_ENVIRONMENT_ENTRY,
+  firstDistribution,
+  isLive,
+  LIVE,
+} from '../../cluster/services/first-choices.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -56,7 +64,6 @@ export interface ClusterFlags extends OperatingFlags {
   /** False with --no-science. */
   readonly science?: boolean
   readonly live?: boolean
-  readonly [RELEASED.distribution.flag]?: string
   readonly identity?: string
   readonly newRootKey?: string
 }
@@ -68,7 +75,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   services: ['init'],
   science: ['init'],
   live: ['init'],
-  [RELEASED.distribution.flag]: ['init'],
+  [DISTRIBUTION.role]: ['init'],
   expires: ['init'],
   identity: ['init', 'rotate-root'],
   cluster: ['rotate-root'],
@@ -128,20 +135,21 @@ function requestOf(flags: ClusterFlags, context: CommandContext): ClusterRequest
   return { name, folder, rootFile, ipv4, lastsS, store }
 }
 
-export function distributionOf(flags: ClusterFlags): string[] {
-  const { flag, marker } = RELEASED.distribution
-  const name = flags[flag] ?? 'k3s'
-  if (name === 'k3s') return []
-  if (name === 'upstream') return [marker]
+/** The flag is named after the role. */
+export function distributionOf(flags: object): string {
+  const { role, choices } = DISTRIBUTION
+  const name: unknown = Reflect.get(flags, role) ?? choices[0]
+  const found = choices.find((each) => each === name)
+  if (found !== undefined) return found
   throw new ClusterError('USAGE', `there is no distribution ${JSON.stringify(name)}`, {
-    hint: `--${flag} takes k3s or upstream`,
+    hint: `--${role} takes ${choices.join(' or ')}`,
   })
 }
 
 /** `all`, `none`, or names with commas. */
 export function servicesOf({ services = 'all', live }: ClusterFlags): readonly string[] {
   const named = namedServices(services)
-  return live === true && !isLive(named) ? [...named, RELEASED.live.role] : named
+  return live === true && !isLive(named) ? [...named, LIVE.role] : named
 }
 
 function namedServices(text: string): readonly string[] {
@@ -170,19 +178,18 @@ function freshStore(folder: string): Store {
   return store
 }
 
-export function firstEnvironmentOf(flags: ClusterFlags): string[] {
-  const { role, marker } = RELEASED.firstEnvironment
-  return flags.science !== false && servicesOf(flags).includes(role) ? [marker] : []
+/** The list `services` of a new cluster: cluster/services/first-choices.ts. */
+export function choicesOf(flags: ClusterFlags): string[] {
+  const roles = servicesOf(flags)
+  const hasEnvironment =
+    flags.science !== false && roles.includes(providerOf('first_environment').role)
+  const environment = hasEnvironment ? [FIRST_ENVIRONMENT_ENTRY] : []
+  return [...roles, distributionEntry(distributionOf(flags)), ...environment]
 }
-
-const DEFAULTS_MARKERS: string[] = RELEASED.newDefaults.map(({ marker }) => marker)
-const UNLISTED = [...DEFAULTS_MARKERS, RELEASED.firstEnvironment.marker]
 
 async function init(flags: ClusterFlags, context: CommandContext): Promise<void> {
   const { name, folder, rootFile, ipv4, lastsS, store } = requestOf(flags, context)
-  const services = [...servicesOf(flags), ...distributionOf(flags), ...firstEnvironmentOf(flags)]
-  // Without services, seeds keep the form that the first release reads.
-  if (services.length > 0) services.push(...DEFAULTS_MARKERS)
+  const services = choicesOf(flags)
   const password = await newPasswordOf(
     `keys of ${name}`,
     flags.passwordFile,
@@ -261,6 +268,12 @@ const HERE_S = 365 * 86_400
 const OVERLAP =
   'warning: this machine already uses that network. Nodes that do so too get no mesh; --ipv4 names another.'
 
+const listOf = (services: readonly string[]): string =>
+  services
+    .filter((each) => SERVICES.includes(each))
+    .map((each) => (each === DISTRIBUTION.role ? `${each} (${firstDistribution(services)})` : each))
+    .join(', ')
+
 function toldOf(
   { name, clusterId, ipv4, operator, services = [] }: Cluster,
   folder: OperatorFolder,
@@ -274,7 +287,7 @@ function toldOf(
     ...(networksInUse().has(ipv4) ? [OVERLAP] : []),
     `operator key: ${folder.operatorKeyFile}, valid until ${utcText(operator.body.notAfter)}`,
     `root key: ${rootFile}`,
-    `services: ${services.filter((each) => !UNLISTED.includes(each)).join(', ') || 'none'}`,
+    `services: ${listOf(services) || 'none'}`,
     'Back up the root key outside the cluster: without it you cannot add or revoke',
     'operators.',
   ]
@@ -282,7 +295,7 @@ function toldOf(
     lines.push(`this machine is the first member: ${nodeId}`)
     lines.push(`Restart its agent: ${sudo}systemctl restart cluster-os`)
   }
-  if (isLive(services)) lines.push('', 'To add nodes:', `  cluster-os help ${RELEASED.live.role}`)
+  if (isLive(services)) lines.push('', 'To add nodes:', `  cluster-os help ${LIVE.role}`)
   else lines.push(...howToAdd(name, nodeId, sudo))
   return lines.map((line) => `${escapeLine(line)}\n`).join('')
 }

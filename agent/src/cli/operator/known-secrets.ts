@@ -5,7 +5,7 @@ import { askIfThere } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import type { Desired, DesiredRole } from '../../cluster/config/document.ts'
 import { hasExpired } from '../../cluster/config/users.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import type { ServiceSpec } from '../../cluster/services/service-keys.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
@@ -114,7 +114,7 @@ function passwords({ users = [], roles }: Desired): KnownSecret[] {
     .map(({ name }) => name)
   if (names.length === 0) return []
   const command =
-    roles.get(RELEASED.title.role)?.isOff === false
+    roles.get(providerOf('title').role)?.isOff === false
       ? `cluster-os user invite ${names.join(' ')}`
       : `for name in ${names.join(' ')}; do cluster-os user add $name --ask-user-password; done`
   return [{ about: "users' passwords, of which it has the hashes", command }]

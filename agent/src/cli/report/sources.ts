@@ -1,6 +1,6 @@
 // The fixed list of what a report reads on each machine. It needs only a shell there, so it works
 // with any release, and without the package.
-import { RELEASED } from '../../cluster/services/released.ts'
+import { SERVICE_FACTS } from '../../cluster/services/builtin-roles.ts'
 import { quoteWord } from '../../engine/connection/quote.ts'
 
 /** Runs a script as root on one machine, and returns its output. */
@@ -41,9 +41,10 @@ const SOURCES: Readonly<Record<string, readonly string[]>> = {
   'logs/kernel.txt': [`${JOURNAL} --dmesg --priority warning`],
 }
 
+const PREFIXES = SERVICE_FACTS.flatMap(({ log_units = [] }) => log_units)
 /** Instances of other templates serve single users. */
 const UNIT = new RegExp(
-  `^(?:(?:cluster-os|cos0|${RELEASED.packagedUnits.join('|')})[\\w:-]*|cluster-os-wifi@\\w+)\\.service$`,
+  `^(?:(?:cluster-os|cos0|systemd-networkd|${PREFIXES.join('|')})[\\w:-]*|cluster-os-wifi@\\w+)\\.service$`,
 )
 /** A user's job can log under the unit that started it, so only system accounts' lines are read. */
 const SYSTEM_UIDS = `$(awk -F : '$3 < 1000 || $3 >= 60000 && $3 < 65534 { print "_UID=" $3 }' /etc/passwd)`

@@ -5,7 +5,7 @@ import { agentSocket } from '../../cluster/client/control-client.ts'
 import { hasExpired, type User } from '../../cluster/config/users.ts'
 import { isPresent } from '../../cluster/node/member-view.ts'
 import { parseValues } from '../../cluster/rollout/values.ts'
-import { inOrder, RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { type ProgramEnd, runProgram } from '../../shared/sys/process.ts'
 import { installationFolder } from '../common/installed-program.ts'
 import { nowS } from '../common/operator-keys.ts'
@@ -20,7 +20,7 @@ export async function roleChecks({ status, members, flags, context }: Subject): 
   const builtIn = readBuiltIn(installationFolder())
   const on = status.services?.filter(({ isOff }) => isOff !== true) ?? []
   const roles = on.map(({ role }) => role)
-  const hasAccounts = on.find(({ role }) => role === RELEASED.accountsRole)?.health === 'ok'
+  const hasAccounts = on.find(({ role }) => role === providerOf('accounts').role)?.health === 'ok'
   const up = members.filter(isPresent)
   const request = {
     version: VERSION,
@@ -30,15 +30,14 @@ export async function roleChecks({ status, members, flags, context }: Subject): 
     built_in: roles.filter((role) => desired.roles.get(role)?.bundle === undefined),
     nodes: Object.fromEntries(up.map((node) => [node.name ?? node.hostname, node.roles])),
   }
-  return inOrder([...builtIn.keys(), ...site.keys()], RELEASED.selftestOrder).flatMap((role) => {
+  return [...new Set([...builtIn.keys(), ...[...site.keys()].toSorted()])].flatMap((role) => {
     const own = site.get(role)?.selftest
     const spec = own ?? builtIn.get(role)?.role.service?.selftest
     const isUnused = builtIn.get(role)?.role.service?.isOptIn === true && !roles.includes(role)
     if (spec === undefined || isUnused) return []
     const run = async (row: string): Promise<Outcome> => {
       if (own === undefined && !request.built_in.includes(role)) {
-        const kind = RELEASED.skippedAsBuiltIn.includes(role) ? 'built-in role' : 'role'
-        return skipped(`the ${kind} ${role} is off`)
+        return skipped(`the role ${role} is off`)
       }
       const vars = { ...desired.vars, ...desired.roles.get(role)?.vars }
       return runProgram([resolve(builtIn.get(role)?.folder ?? '/', spec.program)], {

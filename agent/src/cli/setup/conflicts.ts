@@ -1,12 +1,14 @@
 // Finds a machine's own software that the services would remove, or that would break them.
 import { join } from 'node:path'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { quoteWords } from '../../engine/connection/quote.ts'
 import { readText } from '../../shared/sys/files.ts'
 import { installationFolder } from '../common/installed-program.ts'
 
 /** The probe's lines, by their first word. */
 export type HostFacts = Readonly<Record<string, string>>
+
+const [PODS, { role: AWAKE }] = [providerOf('pods'), providerOf('awake')]
 
 /** Its role takes the machine's own busybox where there is one. */
 const REPLACEABLE = 'busybox-static'
@@ -44,8 +46,8 @@ export function conflictsOf(facts: HostFacts, services: readonly string[]): stri
     removes && `the services' packages conflict with ${removes}; ${cureFor(removes)}`,
     rules.length > 0 && `ufw would block the other nodes; run there: ${rules.join('; ')}`,
     desktop !== undefined &&
-      !services.includes(RELEASED.awakeRole) &&
-      `its desktop suspends it when idle; add ${RELEASED.awakeRole} to --services, or run there: ` +
+      !services.includes(AWAKE) &&
+      `its desktop suspends it when idle; add ${AWAKE} to --services, or run there: ` +
         'systemctl mask suspend.target',
   ].filter((problem): problem is string => Boolean(problem))
 }
@@ -60,15 +62,15 @@ export function notesOf({ replaces, desktop }: HostFacts): string[] {
 
 function cureFor(removes: string): string {
   return removes.split(' ').includes('containerd.io')
-    ? `change to Debian's Docker (apt-get install docker.io), or leave ${RELEASED.pods.role} out of --services`
+    ? `change to Debian's Docker (apt-get install docker.io), or leave ${PODS.role} out of --services`
     : `choose fewer --services, or run there: apt-get remove ${removes}`
 }
 
 function missingRules({ ufw, network }: HostFacts, services: readonly string[]): string[] {
   if (ufw === undefined) return []
   const added = ufw.split(';').map((rule) => rule.replace(/ comment .*/, ''))
-  const pods = `ufw allow from ${RELEASED.pods.network}`
-  const inside = ['ufw allow in on cos0', ...(services.includes(RELEASED.pods.role) ? [pods] : [])]
+  const pods = `ufw allow from ${PODS.network}`
+  const inside = ['ufw allow in on cos0', ...(services.includes(PODS.role) ? [pods] : [])]
   // MPI uses any port. The owner may have named the nodes one by one, or a wider network.
   const hasNodes = added.some((rule) => rule !== pods && /^ufw allow from \S+$/.test(rule))
   return [

@@ -1,7 +1,8 @@
 // What a cluster with nodes gets: its name, a time zone, a user, an environment and test jobs.
 import { UIDS } from '../../cluster/config/users.ts'
 import { isSshKey } from '../../cluster/identity/files/seed-file.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { FIRST_ENVIRONMENT_ENTRY } from '../../cluster/services/first-choices.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { fileKind, realPath } from '../../shared/sys/files.ts'
 import { timeZones } from '../../shared/sys/time-zones.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
@@ -30,7 +31,7 @@ export async function askFirstUse(
   })
   const isForRoot = dialog.state.answers.method !== 'ssh'
   if (isForRoot || user !== 'none') await askSshKey(isForRoot, dialog)
-  const { role } = RELEASED.timezone
+  const { role } = providerOf('timezone')
   if (target.services.includes(role)) await askZone(isNew, dialog)
   else if ((dialog.flags.timezone ?? 'keep') !== 'keep') {
     refuse(`--timezone needs the service ${role}`, 'add it to --services, or leave the flag out')
@@ -72,15 +73,16 @@ export function firstUseSteps(target: Target, host: string, dialog: Dialog): Ste
   const { user = 'none', timezone = 'keep', method } = dialog.state.answers
   const via = ['--via', host, ...target.words]
   const set = (key: 'timezone' | 'title', value: string, title: string): Step => {
-    const { role, setting } = RELEASED[key]
+    const { role, setting } = providerOf(key)
     const words = ['config', 'set', `roles.${role}.vars.${setting}`, value, ...via]
     return { title, id: `${key} ${value}`, argv: ['cluster-os', ...words] }
   }
   const isOwn = target.clusterId === undefined || dialog.state.done.includes(KEYS_CREATED)
-  const hasPages = isOwn && target.services.includes(RELEASED.title.role)
-  const { command, name, marker } = RELEASED.firstEnvironment
+  const hasPages = isOwn && target.services.includes(providerOf('title').role)
+  const { command, name } = providerOf('first_environment')
   // A stick has brought it.
-  const lacksEnvironment = isOwn && method === 'ssh' && target.services.includes(marker)
+  const lacksEnvironment =
+    isOwn && method === 'ssh' && target.services.includes(FIRST_ENVIRONMENT_ENTRY)
   const environment: Step = {
     title: `add the environment ${name}, which a node downloads`,
     id: `environment ${name}`,

@@ -1,5 +1,5 @@
 // Checks the machines over SSH before anything is installed on them.
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { gibibytes } from '../common/format.ts'
 import { CLOCK_SLACK_S, nowS } from '../common/operator-keys.ts'
@@ -113,8 +113,8 @@ export function problemsOf(facts: HostFacts, expected: Expected): string[] {
   const isOld = /^debian (?:\d|1[0-2])$/.test(system ?? '')
   const rules: [boolean, string][] = [
     [
-      isOld && expected.services.includes(RELEASED.jobsRole),
-      `it runs ${system}, and ${RELEASED.jobsRole} needs Debian 13`,
+      isOld && expected.services.includes(providerOf('jobs').role),
+      `it runs ${system}, and ${providerOf('jobs').role} needs Debian 13`,
     ],
     [ipv6 === undefined, 'its kernel has no IPv6; remove ipv6.disable=1 from its command line'],
     [

@@ -1,10 +1,11 @@
 // The cluster that is set up: its name, its services, and the step that creates its keys.
 import { isName } from '../../cluster/identity/files/cluster-file.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { DISTRIBUTION, firstDistribution } from '../../cluster/services/first-choices.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { clusterNames, operatorFolder, operatorHand } from '../common/operator-keys.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
-import { distributionOf, firstEnvironmentOf, servicesOf } from '../operator/cluster.ts'
+import { choicesOf, distributionOf } from '../operator/cluster.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import type { Step } from './steps.ts'
 
@@ -18,7 +19,7 @@ export interface Target {
   readonly words: readonly string[]
 }
 
-const { flag: DISTRIBUTION, marker: UPSTREAM } = RELEASED.distribution
+const { role: FLAG } = DISTRIBUTION
 
 export const KEYS_CREATED = 'keys'
 
@@ -35,23 +36,22 @@ export async function askTarget(dialog: Dialog): Promise<Target> {
   if (names.includes(name)) {
     const { clusterId, services = [] } = operatorFolder({ cluster: name }, context).cluster()
     dialog.say(`The cluster ${name} exists; its keys and its choice of services stay.`)
-    const distribution = services.includes(UPSTREAM) ? 'upstream' : 'k3s'
+    const distribution = firstDistribution(services)
     return { name, words, clusterId: nodeIdOf(clusterId), services, distribution }
   }
-  const distribution = flags[DISTRIBUTION] ?? state.answers[DISTRIBUTION] ?? 'upstream'
+  const given = { ...state.answers, ...flags }
   const chosen = {
     services: flags.services ?? state.answers.services ?? 'all',
-    [DISTRIBUTION]: distribution,
+    [FLAG]: distributionOf(given),
   }
-  if (flags.science === false) state.answers.leftOut = RELEASED.firstEnvironment.name
+  if (flags.science === false) state.answers.leftOut = providerOf('first_environment').name
   const init = { ...chosen, science: state.answers.leftOut === undefined, verbosity: 0 }
-  const services = [...servicesOf(init), ...distributionOf(init), ...firstEnvironmentOf(init)]
+  const services = choicesOf(init)
   Object.assign(state.answers, chosen)
   // Steps that were done with keys which have since been deleted do not count.
   state.done.length = 0
   state.save()
-  dialog.say(RELEASED.distribution.tested)
-  return { name, words, clusterId: undefined, services, distribution }
+  return { name, words, clusterId: undefined, services, distribution: distributionOf(given) }
 }
 
 /** Asks for the password. Afterwards the operator key is open, or the returned step opens it. */
@@ -70,7 +70,7 @@ export async function keySteps(target: Target, dialog: Dialog): Promise<Step[]> 
   let password = ''
   const askSecret = (): Promise<string> => Promise.resolve(password)
   const { services = 'all', leftOut } = state.answers
-  const choices = [`--${DISTRIBUTION}`, distribution, '--services', services]
+  const choices = [`--${FLAG}`, distribution, '--services', services]
   if (leftOut !== undefined) choices.push('--no-science')
   if (state.answers.method === 'live') choices.push('--live')
   const step: Step = {

@@ -1,6 +1,6 @@
 // The method `live`: one run ends with a stick that has the first user and the end time.
 import { join } from 'node:path'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { LIVE } from '../../cluster/services/first-choices.ts'
 import { checkedUntil, refuseLive, refusePermanent } from '../image/live.ts'
 import type { Dialog } from './dialog.ts'
 import { askFirstUse, loginsOf } from './first-use.ts'
@@ -42,7 +42,7 @@ export async function byLiveStick(
   ]
   const prepare: Step = {
     title: 'sign the first configuration',
-    argv: ['cluster-os', RELEASED.live.role, 'prepare', '--out', config, ...terms],
+    argv: ['cluster-os', LIVE.role, 'prepare', '--out', config, ...terms],
     advice: /^Next: .*\n/m,
     ...password,
   }

@@ -1,5 +1,5 @@
 // The flags of `cluster-os setup`: one for each of its questions.
-import { RELEASED } from '../../cluster/services/released.ts'
+import { DISTRIBUTION } from '../../cluster/services/first-choices.ts'
 import type { Option } from '../common/option.ts'
 
 export const SETUP_OPTIONS: readonly Option[] = [
@@ -21,7 +21,7 @@ export const SETUP_OPTIONS: readonly Option[] = [
   ['--timezone <zone>', "the nodes' time zone, or keep (that of this machine)"],
   ['--password-file <file>', "file with the password of the cluster's keys"],
   ['--services <names>', 'the built-in services of a new cluster: all, none or a list (all)'],
-  [`--${RELEASED.distribution.flag} <distribution>`, 'upstream (the default here) or k3s'],
+  [`--${DISTRIBUTION.role} <distribution>`, 'upstream (the default) or k3s'],
   ['--no-science', 'a new cluster gets no environment science, with numpy and pandas'],
   ['-C, --check', 'ask and check, then only print the commands'],
   ['--restart', 'forget the answers of an unfinished setup'],
@@ -43,7 +43,6 @@ type Answered =
   | 'timezone'
   | 'services'
   | 'leftOut'
-  | typeof RELEASED.distribution.flag
 
 export type Answers = Partial<Record<Answered, string>>
 

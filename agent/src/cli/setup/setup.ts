@@ -1,7 +1,7 @@
 // cluster-os setup: asks a few questions, checks the answers, and runs the commands that take a
 // new user to a written stick or to a first job. Run again, it continues.
 import { dirname } from 'node:path'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { formatError } from '../../engine/output/error.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -159,7 +159,7 @@ function finish({ name, services, words }: Target, via: string, dialog: Dialog):
   const { user = 'none' } = dialog.state.answers
   const { host, port } = parseLogin(via)
   const login = `ssh ${port === undefined ? '' : `-p ${port} `}${user}@${host}`
-  const job = services.includes(RELEASED.jobsRole) ? ', and run a job: srun hostname' : ''
+  const job = services.includes(providerOf('jobs').role) ? ', and run a job: srun hostname' : ''
   dialog.state.remove()
   dialog.say(
     '',

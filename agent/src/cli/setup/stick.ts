@@ -1,7 +1,7 @@
 // The questions and steps that end with an installer stick.
 import { dirname, join } from 'node:path'
 import { isPassphrase, isSsid } from '../../cluster/identity/files/seed-file.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { DISTRIBUTION } from '../../cluster/services/first-choices.ts'
 import { ownUid } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, readText, workFolder, writeAtomic } from '../../shared/sys/files.ts'
 import { gibibytes } from '../common/format.ts'
@@ -116,7 +116,7 @@ export function stickSteps(
     : ['--no-wifi']
   const terms = [...wifi, '--ssh-key', sshKey, ...target.words]
   const checkout = findCheckout() ?? ''
-  const distribution = `${RELEASED.distribution.flag.toUpperCase()}=${target.distribution}`
+  const distribution = `${DISTRIBUTION.role.toUpperCase()}=${target.distribution}`
   const build: Step = {
     title: 'build the node image, unless it is up to date',
     argv: [...withOwnNode(), 'make', '-C', checkout, 'image', `BASE=${BASE}`, distribution],

@@ -1,5 +1,6 @@
 // What `cluster-os help` says beyond the table of commands: groups, actions and examples.
-import { RELEASED } from '../../cluster/services/released.ts'
+import { SERVICE_FACTS } from '../../cluster/services/builtin-roles.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 
 /** The short overview. It also lists the commands of a site's roles, under "Other". */
 export const DAILY: Readonly<Record<string, readonly string[]>> = {
@@ -24,6 +25,14 @@ export const FOR_USERS = [
   ['backup list [FOLDER]', 'List the backups, or your files in one'],
   ['backup restore PATH', 'Restore a file or a folder of your home'],
 ] as const
+
+function serviceGroups(): Record<string, string[]> {
+  const groups: Record<string, string[]> = {}
+  for (const [heading, names] of SERVICE_FACTS.flatMap(({ help = {} }) => Object.entries(help))) {
+    groups[heading] = [...(groups[heading] ?? []), ...names]
+  }
+  return groups
+}
 
 /** `help --all`, by job. A command that is in none of them is listed under "Other". */
 export const GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -55,7 +64,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'reload',
     'id',
   ],
-  ...RELEASED.helpGroups,
+  ...serviceGroups(),
   Keys: ['operator', 'statement'],
   'Leaders and elections': ['roles', 'role', 'voters'],
   'Run playbooks': ['run', 'plan', 'apply', 'resume', 'exec', 'facts', 'inventory'],
@@ -153,7 +162,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   status: ['--via root@10.0.0.11', '--watch', '--wait --timeout 10m'],
   members: ['--watch'],
   member: ['node2'],
-  logs: [RELEASED.exampleRole, 'motd --diff', '-f'],
+  logs: [providerOf('jobs').role, 'motd --diff', '-f'],
   runs: ['--json'],
   events: ['--json'],
   doctor: ['--via root@10.0.0.12'],
@@ -180,7 +189,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   operator: ['add admin'],
   statement: ['add lab-admin/operator.statement'],
   roles: ['--json'],
-  role: [`${RELEASED.exampleRole} move node2`],
+  role: [`${providerOf('jobs').role} move node2`],
   voters: ['reset --to node1'],
   run: ['site.yml -i hosts.ini --check --diff', 'site.yml -i cluster --operator'],
   plan: ['site.yml -i hosts.ini -o site.plan', '--role motd'],

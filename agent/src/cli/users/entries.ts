@@ -4,7 +4,7 @@ import { type Desired, parseDesired, withServices } from '../../cluster/config/d
 import { withEntries, withoutKey, withValue } from '../../cluster/config/edit.ts'
 import { isDay, type User } from '../../cluster/config/users.ts'
 import { MAX_DOCUMENT_BYTES } from '../../cluster/protocol/config.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import type { ConfigFlags } from '../config/config-apply.ts'
 
@@ -69,9 +69,9 @@ export function lastDayOf({ expires }: UserFlags, before: User | undefined): str
 function withRole(view: ConfigView): string {
   const text = textOf(view)
   const role = withServices(parseDesired(text, SOURCE), view.services ?? []).roles.get(
-    RELEASED.accountsRole,
+    providerOf('accounts').role,
   )
-  if (role === undefined) return withValue(text, ['roles', RELEASED.accountsRole], '{}')
+  if (role === undefined) return withValue(text, ['roles', providerOf('accounts').role], '{}')
   if (!role.isOff && role.bundle === undefined) return text
   const what = role.isOff ? 'is switched off' : 'is a role of your own'
   throw new ClusterError('DESIRED', `no account would be created: the role users ${what}`, {

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { hasExpired, type User } from '../../cluster/config/users.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import { parseValues } from '../../cluster/rollout/values.ts'
-import { RELEASED } from '../../cluster/services/released.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 
 /** `unknown`: no node that is up reports on the invitations of this configuration. */
 export type LinkState = 'used' | 'unused' | 'expired' | 'unknown'
@@ -16,7 +16,9 @@ function reportsOn(
 ): bigint[][] {
   const digest = createHash('sha256').update(list.join(' ')).digest('hex').slice(0, 32)
   return members.filter(isPresent).flatMap(({ details }) => {
-    const report = parseValues(details?.cluster?.roles?.[RELEASED.accountsRole]?.values)?.[key]
+    const report = parseValues(details?.cluster?.roles?.[providerOf('accounts').role]?.values)?.[
+      key
+    ]
     if (typeof report !== 'string' || !/^1(?::[\da-f]+)+$/.test(report)) return []
     const [, about, ...fields] = report.split(':')
     return about === digest ? [fields.map((field) => BigInt(`0x${field}`))] : []

@@ -13,7 +13,7 @@ import type { AgentSettings } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import type { Address } from '../protocol/encoding/address.ts'
 import { nodeIdOf } from '../protocol/encoding/node-id.ts'
-import { isLive, RELEASED } from '../services/released.ts'
+import { isLive, LIVE } from '../services/first-choices.ts'
 
 interface Beginning {
   readonly store: Store
@@ -52,7 +52,7 @@ export function makeGossip(
       boot: store.incrementBoot(),
       seed: random.readUInt32BE(16),
       hints: places,
-      ...(isLive(membership.services) && { deadRememberedMs: RELEASED.live.forgetAfterMs }),
+      ...(isLive(membership.services) && { deadRememberedMs: LIVE.forget_after_s * 1000 }),
       localFields: localFieldsOf(seed, settings.roles, digest),
       trustStore,
       sign: (message) => suite.sign(seed, message),

@@ -33,7 +33,17 @@ const KIND: FileKind = {
   code: 'BUNDLE',
   what: 'role file',
   hint: 'docs/extend/roles.md lists the keys of a role file',
-  names: ['name', 'version', 'playbook', 'scope', 'stateful', 'watch', 'secret', ...SERVICE_KEYS],
+  names: [
+    'name',
+    'version',
+    'playbook',
+    'scope',
+    'stateful',
+    'watch',
+    'secret',
+    'built_in',
+    ...SERVICE_KEYS,
+  ],
 }
 
 /** Throws BUNDLE with the location of a mistake. `file` is the name to use in messages. */

@@ -7,7 +7,7 @@ import { parseYaml } from '../../shared/yaml/parse.ts'
 import { MAX_DOCUMENT_BYTES } from '../protocol/config.ts'
 import { MAX_ROLES } from '../protocol/election.ts'
 import { BUILT_IN, SERVICES } from '../services/builtin-roles.ts'
-import { RELEASED } from '../services/released.ts'
+import { chosenSettings } from '../services/first-choices.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
 import { type Groups, groupReference, readGroups } from './groups.ts'
 import { bad, entriesOf, matching, namesOf, readKeys } from './readers.ts'
@@ -46,11 +46,9 @@ export interface Desired {
   /** Of groups of users, by name. Any other group's follows from its name. */
   readonly gids?: Readonly<Record<string, number>>
   readonly removedUsers?: RemovedUsers
-  /** The services that the cluster was created with. */
-  readonly initialRoles?: readonly string[]
 }
 
-/** The limit of releases whose details have no `maxRoles`. */
+/** Stored documents with more roles than this rely on it: see `withServices`. */
 export const OLD_MAX_ROLES = 15
 
 export const countRolesOn = ({ roles }: Desired): number =>
@@ -90,22 +88,15 @@ export function parseDesired(text: string, file: string): Desired {
 }
 
 /**
- * Adds the services that the cluster was created with. They are on unless the document names them,
- * as far as its own roles leave room below OLD_MAX_ROLES, so that all releases read it alike.
+ * Adds the choices of `cluster init`. Its services are on unless the document names them, as far
+ * as the document's own roles leave room below OLD_MAX_ROLES.
  */
 export function withServices(written: Desired, services: readonly string[]): Desired {
-  let desired = written
-  const live = { marker: RELEASED.live.role, vars: RELEASED.live.vars }
-  for (const { marker, vars } of [RELEASED.distribution, ...RELEASED.newDefaults, live]) {
-    if (services.includes(marker)) desired = { ...desired, vars: { ...vars, ...desired.vars } }
-  }
-  const room = Math.max(OLD_MAX_ROLES - countRolesOn(desired), 0)
-  const added = services.filter((name) => SERVICES.includes(name) && !desired.roles.has(name))
+  const room = Math.max(OLD_MAX_ROLES - countRolesOn(written), 0)
+  const added = services.filter((name) => SERVICES.includes(name) && !written.roles.has(name))
   const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)
-  const initialRoles = services.filter((name) => SERVICES.includes(name))
-  return services.length === 0
-    ? desired
-    : { ...desired, roles: new Map([...desired.roles, ...roles]), initialRoles }
+  const vars = { ...chosenSettings(services), ...written.vars }
+  return { ...written, vars, roles: new Map([...written.roles, ...roles]) }
 }
 
 function readRoles(node: YamlNode, groups: Groups): [string, DesiredRole][] {

@@ -169,7 +169,6 @@ function ownData({ self, desired }: LocalView): Record<string, unknown> {
   return {
     cluster_os_node_id: self.id,
     cluster_os_roles: on.map(({ name }) => name).toSorted(),
-    cluster_os_initial_roles: desired.initialRoles ?? [],
   }
 }
 

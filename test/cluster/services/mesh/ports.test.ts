@@ -1,9 +1,7 @@
-// The settings and role keys of the firewall, what doctor makes of them, and new clusters' defaults.
+// The settings and role keys of the firewall, and what doctor makes of them.
 import assert from 'node:assert/strict'
 import { lanPorts } from '../../../../agent/src/cli/node/doctor-ports.ts'
-import { offersOf, suggestions } from '../../../../agent/src/cli/node/offers.ts'
 import { parseRoleFile } from '../../../../agent/src/cluster/bundles/manifest.ts'
-import { parseDesired, withServices } from '../../../../agent/src/cluster/config/document.ts'
 import { portPolicy } from '../../../../agent/src/cluster/services/mesh/ports.ts'
 import { suite } from '../../../harness.ts'
 
@@ -55,44 +53,9 @@ tcp LISTEN 0 128 192.168.1.5:3000 *:* users:(("grafana",pid=6,fd=3)) uid:472 ino
   assert.match(found.map(({ what }) => what).join(), /LAN: 3000\/tcp \(grafana, uid 472\)$/)
 })
 
-const varsOf = (text: string, services: string[]) =>
-  withServices(parseDesired(text, 'cluster.yml'), services).vars
-const suggested = (text: string, services: string[]) =>
-  suggestions(offersOf(['users'], { documents: [{ text }], services })).join('\n')
-
-test('a new cluster has the new defaults, and an older one is offered them until it decides', () => {
-  const [older, newer, decided] = [
-    ['users'],
-    ['users', 'defaults-2', 'defaults-3'],
-    'vars: {user_ports: lan}',
-  ]
-  assert.deepEqual(varsOf('', newer), {
-    user_ports: 'members',
-    user_limits: true,
-    memory_budget: true,
-    slurm_private_tmp: true,
-    slurm_salloc_shell: true,
-  })
-  assert.equal(varsOf(decided, newer)['user_ports'], 'lan')
-  assert.deepEqual(varsOf('', older), {})
-  assert.equal(suggested('', newer), '')
-  assert.match(
-    suggested('', older),
-    /set vars.user_ports members\n.*set vars.user_limits true\n.*memory_budget true$/,
-  )
-  assert.doesNotMatch(suggested(decided, older), /user_ports/)
-})
-
-test('a cluster from 1.0 keeps its sizes and its common /tmp, and is offered the new ones', () => {
-  const services = ['users', 'slurm', 'accounting', 'tools', 'defaults-2']
-  const offered = (text: string) =>
-    offersOf(services, { documents: [{ text }], services }).availableSettings
-  assert.deepEqual(varsOf('', services), { user_ports: 'members', user_limits: true })
-  assert.deepEqual(offered(''), ['memory_budget', 'slurm_private_tmp', 'slurm_salloc_shell'])
-  assert.deepEqual(offered('roles: {slurm: {vars: {slurm_private_tmp: false}}}'), [
-    'memory_budget',
-    'slurm_salloc_shell',
-  ])
+test("users' ports are closed unless the setting opens them", () => {
+  assert.equal(portPolicy({}, [], []).uids.join(' '), '20000,59999')
+  assert.deepEqual(portPolicy({ user_ports: 'lan' }, [], []).uids, [])
 })
 
 test.run()

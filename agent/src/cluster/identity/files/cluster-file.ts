@@ -3,6 +3,7 @@
 import type { Value } from '../../../shared/value/value.ts'
 import { dumpYaml } from '../../../shared/yaml/dump.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
+import { withDistributionRecorded } from '../../services/first-choices.ts'
 import { SEED_BYTES } from '../keys.ts'
 import { parsePrefix, prefixText } from '../mesh-prefix.ts'
 import {
@@ -25,11 +26,10 @@ export interface Cluster extends CertificateChain {
   readonly discoverySecret: Uint8Array
   /** The A in the mesh network 10.A.0.0/16. */
   readonly ipv4: number
-  /** The built-in services that are on by default; left out where there are none. */
+  /** The choices of `cluster init`: services/first-choices.ts. */
   readonly services?: readonly string[]
 }
 
-/** With the markers that `cluster init` adds. Releases up to 1.0 read 16, which covers the default. */
 const MAX_SERVICES = 32
 
 const KIND: FileKind = {
@@ -72,10 +72,9 @@ const name: FieldReader<string> = (node, fail) => {
 
 export function servicesIn(fields: Fields): Pick<Cluster, 'services'> {
   const services = fields.maybe('services', listOf(MAX_SERVICES, name))
-  return services === undefined ? {} : { services }
+  return services === undefined ? {} : { services: withDistributionRecorded(services) }
 }
 
-/** Left out where there are none, so that the file stays readable by earlier releases. */
 export function servicesEntry({ services = [] }: Pick<Cluster, 'services'>): [string, Value][] {
   return services.length === 0 ? [] : [['services', [...services]]]
 }

@@ -39,7 +39,7 @@ export interface Membership {
   readonly discoverySecret: Uint8Array
   /** The A in the mesh network 10.A.0.0/16. */
   readonly ipv4: number
-  /** The built-in services that are on by default; left out where there are none. */
+  /** The choices of `cluster init`: services/first-choices.ts. */
   readonly services?: readonly string[]
 }
 

@@ -47,7 +47,7 @@ export interface Seed extends CertificateChain {
   readonly wifi: Wifi | 'off' | undefined
   /** For the node image: public keys that may log in as root. Left out where there are none. */
   readonly sshKeys?: readonly string[]
-  /** The built-in services that are on by default; left out where there are none. */
+  /** The choices of `cluster init`: services/first-choices.ts. */
   readonly services?: readonly string[]
 }
 

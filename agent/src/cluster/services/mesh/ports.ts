@@ -43,7 +43,7 @@ export function portPolicy(
   }
   const opened = listed(BY_OPERATOR, parsePorts, '8080/tcp or 60000-61000/udp')
   const trusted = listed('inside_interfaces', parseInterface, 'br-1a2b3c')
-  const userPorts = vars['user_ports'] ?? 'lan'
+  const userPorts = vars['user_ports'] ?? 'members'
   if (userPorts !== 'lan' && userPorts !== 'members')
     mistakes.push('user_ports takes members or lan')
   return {
