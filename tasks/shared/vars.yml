@@ -51,7 +51,7 @@ shared_settings:
   address: "{{ cluster_os_ipv4 }}"
   homes: "{{ shared_name == 'shared' and role_settings.shared_homes }}"
   brick_folder: "{{ role_settings.shared_brick_folder | default('/srv/' ~ shared_unit) }}"
-  replace_after: "{{ role_settings.shared_replace_after }}"
+  replace_after_s: "{{ role_settings.shared_replace_after }}"
   reserve: "{{ role_settings.shared_reserve }}"
   home_limit: "{{ role_settings.shared_home_limit }}"
   accept_loss: "{{ role_settings.shared_accept_loss }}"

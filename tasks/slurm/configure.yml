@@ -144,7 +144,7 @@
   when: slurm_is_cluster
 
 - name: Give the controller the timetable
-  copy: {dest: /etc/slurm/timetable-v1.json, content: "{{ role_settings.slurm_timetable | to_json }}\n", mode: '0644'}
+  copy: {dest: /etc/slurm/timetable-v2.json, content: "{{ role_settings.slurm_timetable | to_json }}\n", mode: '0644'}
   when: slurm_is_cluster
 
 - name: Write slurm.conf

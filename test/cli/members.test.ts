@@ -213,7 +213,7 @@ test('member tells what its machine has', async () => {
       ['cpu', '8 x Xeon'],
       ['memory', '64.0 GiB'],
       ['gpus', 'H200, MI300X 192.0 GiB'],
-      ['disks', 'nvme0n1 1024.0 GiB, sda 0.5 GiB'],
+      ['disks', 'nvme0n1 1.0 TiB, sda 512.0 MiB'],
       ['network', 'eth0 1000, eth1 25000 Mbit/s'],
       ['labels', 'rack=a1'],
     ],

@@ -1,14 +1,15 @@
 // Reads the files of a local pip requirement. They travel in the recipe, because the builder is
 // another machine: tasks/environments/controller/local_files.py writes them there.
+
 import { createHash } from 'node:crypto'
 import { basename, dirname, join, relative } from 'node:path'
-import { sizeText } from '../../../agent/src/cluster/artifacts/store.ts'
 import { ClusterError, type Position } from '../../../agent/src/shared/errors.ts'
 import { withCurrentRights } from '../../../agent/src/shared/sys/account.ts'
 import { entriesBelow, type TreeEntry } from '../../../agent/src/shared/sys/directory-tree.ts'
 import { fileKind, listFolder, readFile, realPath } from '../../../agent/src/shared/sys/files.ts'
 import { fileBytes } from '../../../agent/src/shared/sys/large-files.ts'
 import { runNow } from '../../../agent/src/shared/sys/process.ts'
+import { sizeText } from '../../../agent/src/shared/text/size.ts'
 import { bad } from './reading.ts'
 
 export type LocalFile =

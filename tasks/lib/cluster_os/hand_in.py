@@ -7,6 +7,7 @@ opened relative to its open parent, no link is followed, and only the open file 
 import csv
 import grp
 import io
+import json
 import os
 import pwd
 import re
@@ -27,7 +28,7 @@ MAX_BYTES = 100 * 2**20
 MAX_ENTRIES = 1000
 MAX_DEPTH = 10
 TOO_MANY = f"more than {MAX_ENTRIES} files and folders"
-FORMULA = re.compile(r'(^|[;\t\r\n])(?=[\s"]*[=+@-])')
+FORMULA = re.compile(json.loads(Path(__file__).with_name("formula.json").read_bytes())["pattern"])
 
 
 @dataclass

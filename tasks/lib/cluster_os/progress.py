@@ -2,9 +2,14 @@
 
 import time
 
+UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
 
-def size_text(count: float, mib_decimals: int = 1) -> str:
-    return f"{count / 2**20:.{mib_decimals}f} MiB" if count < 2**30 else f"{count / 2**30:.1f} GiB"
+
+def size_text(count: float) -> str:
+    """As the commands print a size. A test compares it with their shared/text/size.ts."""
+    power = min(max(int(count).bit_length() - 1, 0) // 10, len(UNITS) - 1)
+    rounded = int(count / 1024**power * 10 + 0.5) / 10
+    return f"{rounded:.{min(power, 1)}f} {UNITS[power]}"
 
 
 def left_text(seconds: float) -> str:

@@ -95,10 +95,11 @@ def test_an_error_of_the_destination_is_not_blamed_on_the_student(week, tmp_path
 @pytest.mark.parametrize("delimiter", ",;\t")
 def test_no_cell_is_a_formula(tmp_path, delimiter):
     texts = ["=1", "+1", "-1", "@a", " =1", "a,=1", "a;=1", 'a;"=1', "a\t=1", "a\n=1", "a\r=1"]
+    texts += ["＝1", "＋1", "－1", "＠a", "a;＝1"]
     write_csv(tmp_path / "a", [["x", text] for text in texts])
     with (tmp_path / "a").open(newline="") as file:
         cells = [cell for row in csv.reader(file, delimiter=delimiter) for cell in row]
-    assert not [cell for cell in cells if cell.strip().startswith(tuple("=+-@"))]
+    assert not [cell for cell in cells if cell.strip().startswith(tuple("=+-@＝＋－＠"))]
 
 
 def test_numbers_and_plain_text_stay_as_they_are(tmp_path):

@@ -1,5 +1,6 @@
 // cluster-os du: the size of a home and of its largest entries; for root, the size of every home.
 // It needs no agent, so an ordinary user can run it.
+
 import { basename } from 'node:path'
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { hooksHere } from '../../../agent/src/cli/node/role-programs.ts'
@@ -11,6 +12,7 @@ import { listFolder } from '../../../agent/src/shared/sys/files.ts'
 import { diskSpace } from '../../../agent/src/shared/sys/machine.ts'
 import { runProgram } from '../../../agent/src/shared/sys/process.ts'
 import { decodeUtf8 } from '../../../agent/src/shared/text/encoding.ts'
+import { sizeText } from '../../../agent/src/shared/text/size.ts'
 
 export interface DuFlags {
   readonly json?: boolean
@@ -31,12 +33,6 @@ const MAX_ENTRIES = 10
 const MAX_ERRORS = 3
 const TIMEOUT_MS = 6 * 3_600_000
 const HOOK_TIMEOUT_MS = 120_000
-const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
-
-export function formatSize(bytes: number): string {
-  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), UNITS.length - 1)
-  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${UNITS[power]}`
-}
 
 /** `row` has one character for each byte. */
 const entryOf = (row: string): Usage['entries'][number] => ({
@@ -120,9 +116,9 @@ export async function command(
     const report = { path, bytes, entries, disk, complete: errors.length === 0 }
     context.write(`${escapeJson(JSON.stringify(report, null, 2))}\n`)
   } else {
-    const free = `${formatSize(disk.freeBytes)} of ${formatSize(disk.totalBytes)}`
-    context.write(`${escapeLine(path)} holds ${formatSize(bytes)}; its disk has ${free} free\n`)
-    const rows = entries.map((entry) => [formatSize(entry.bytes).padStart(10), entry.name])
+    const free = `${sizeText(disk.freeBytes)} of ${sizeText(disk.totalBytes)}`
+    context.write(`${escapeLine(path)} holds ${sizeText(bytes)}; its disk has ${free} free\n`)
+    const rows = entries.map((entry) => [sizeText(entry.bytes).padStart(10), entry.name])
     const head = ['SIZE'.padStart(10), isAll ? 'HOME' : 'LARGEST']
     if (rows.length > 0) context.write(`\n${table([head, ...rows])}\n`)
   }

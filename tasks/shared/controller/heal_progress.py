@@ -43,7 +43,7 @@ def filling_note(brick: str, whole: Size, countdown: Countdown) -> str:
     """Bytes and files count half each."""
     pairs = zip(count(brick) or Size(0, 0), whole, strict=True)
     done = min(0.99, sum(min(1, own / max(1, total)) for own, total in pairs) / 2)
-    return f"receiving {MOUNT}: {done:.0%} of {size_text(whole.mib << 20, 0)}{countdown.estimate(1 - done)}"
+    return f"receiving {MOUNT}: {done:.0%} of {size_text(whole.mib << 20)}{countdown.estimate(1 - done)}"
 
 
 class HealProgress:

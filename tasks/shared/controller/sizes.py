@@ -79,7 +79,7 @@ class Sizes:
             )
             fix = "bring the server back, or give it up: cluster-os remove NAME"
         else:
-            size = f"{size_text(need.mib << 20, 0)} and {need.inodes} inodes"
+            size = f"{size_text(need.mib << 20)} and {need.inodes} inodes"
             what = f"no node has room for a copy of {MOUNT}: it needs {size} beyond the reserve"
             fix = "add a disk to a node that has no copy: cluster-os disk add --help"
         return [{"what": what, "fix": fix}]

@@ -85,14 +85,14 @@ class HomeSizes:
 
 
 def listed(sizes: dict[str, int]) -> str:
-    return ", ".join(f"{name} {size_text(mib << 20, 0)}" for name, mib in list(sizes.items())[:3])
+    return ", ".join(f"{name} {size_text(mib << 20)}" for name, mib in list(sizes.items())[:3])
 
 
 def write_notices(view: View) -> None:
     up = filter(view.is_up, view.nodes)
     homes = dict(home for each in up for home in view.report(each).large_homes)
     for name, mib in homes.items():
-        text = f"Your home holds {size_text(mib << 20, 0)}, above its limit of {view.home_limit}."
+        text = f"Your home holds {size_text(mib << 20)}, above its limit of {view.home_limit}."
         write_file(NOTICES / name, f"{text} See what is large: cluster-os du\n", 0o644)
     for path in NOTICES.glob("*"):
         if path.name not in homes:

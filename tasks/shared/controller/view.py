@@ -1,6 +1,7 @@
 """The playbook's settings and the agent's view, by mesh address. What other nodes have published
 is dropped unless it has the expected shape."""
 
+import math
 import re
 from dataclasses import dataclass
 from typing import Any, NamedTuple
@@ -93,7 +94,7 @@ class View:
     # By user and group, the gid of the group's teachers, or 0.
     memberships: dict[str, dict[str, int]]
     brick_folder: str
-    replace_after_s: int
+    replace_after_s: float
     abandon: tuple[str, ...]
     nfs: str
     nfs_options: str
@@ -200,7 +201,7 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
     own = given["address"]
     if not matches(ADDRESS, own):
         raise Failure("this node has no mesh address")
-    after, folder = given["replace_after"], given["brick_folder"]
+    folder = given["brick_folder"]
     if f"{folder}/".startswith(f"{MOUNT}/"):
         raise Failure(f"shared_brick_folder must be outside {MOUNT}, not {folder}")
     abandon = given["abandon"] if isinstance(given["abandon"], list) else [given["abandon"]]
@@ -213,7 +214,8 @@ def view_of(given: dict[str, Any], cluster: AgentView | None = None) -> View:
         groups={k: gid for k, gid in given.get("groups", {}).items() if matches(PLAIN_NAME, k)},
         memberships=given.get("memberships", {}),
         brick_folder=folder,
-        replace_after_s=int(after[:-1]) * 60 ** "smh".index(after[-1]),
+        # The settings of 1.1 lack it, so no server is replaced until the playbook has run.
+        replace_after_s=given.get("replace_after_s", math.inf),
         abandon=tuple(abandon),
         reserve=given["reserve"],
         home_limit=given["home_limit"],

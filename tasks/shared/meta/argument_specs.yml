@@ -25,7 +25,7 @@ argument_specs:
         description: How long a server may be down before it is replaced.
         type: str
         default: 30m
-        context: {pattern: '[0-9]{1,6}[smh]', suffixes: [s, m, h], takes: a time such as 30m, strict: true}
+        context: {units: {s: 1, m: 60, h: 3600}, takes: a time such as 30m, strict: true}
       shared_reserve:
         description: What each server's disk keeps free for the system.
         type: str

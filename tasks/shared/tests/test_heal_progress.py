@@ -18,5 +18,5 @@ def test_the_estimate_starts_when_the_queue_shrinks(tmp_path, monkeypatch):
 
 def test_a_new_copy_is_compared_in_bytes_and_files_and_never_shown_as_whole(tmp_path):
     (tmp_path / "file").write_text("x")
-    assert filling_note(tmp_path, Size(10, 4), Countdown()) == "receiving /shared: 30% of 10 MiB"
+    assert filling_note(tmp_path, Size(10, 4), Countdown()) == "receiving /shared: 30% of 10.0 MiB"
     assert "99%" in filling_note(tmp_path, Size(0, 0), Countdown())

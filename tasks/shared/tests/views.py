@@ -14,7 +14,7 @@ SETTINGS = {
     "users": {},
     "homes": True,
     "brick_folder": "/srv/x",
-    "replace_after": "30m",
+    "replace_after_s": 1800,
     "abandon": [],
     "reserve": "1%",
     "home_limit": "none",

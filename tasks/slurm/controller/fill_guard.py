@@ -191,7 +191,7 @@ class FillGuard:
                     writers.setdefault(job, Writer(room)).grown += write.grown
                 for job in set(filter(None, jobs)):
                     if writers[job].is_filling(room):
-                        why = f"it was filling {name}, which has {size_text(max(room, 0), 0)} left"
+                        why = f"it was filling {name}, which has {size_text(max(room, 0))} left"
                         del writers[job]
                         stop(job, why)
                 time.sleep(BATCH_S)

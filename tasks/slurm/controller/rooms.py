@@ -8,7 +8,7 @@ from datetime import datetime, tzinfo
 from pathlib import Path
 
 from cluster_os import live
-from cluster_os.system import Failure, invocation, read_json, read_text, write_file
+from cluster_os.system import Failure, invocation, read_text, write_file
 from cluster_os.times import local_zone
 from cluster_os.view import Values, View
 
@@ -69,7 +69,7 @@ class Rooms:
 
     def keep_awake(self, view: View) -> None:
         """On every node."""
-        entries, now = read_json(timetable.FILE) or [], time.time()
+        entries, now = timetable.read_entries(view), time.time()
         groups = groups_of(view, {view.me.name})
         if needed_nodes(timetable.periods_of(entries, groups, now, local_zone()), now):
             AWAKE.touch()
@@ -77,9 +77,9 @@ class Rooms:
             AWAKE.unlink(missing_ok=True)
 
     def lead(self, view: View, nodes: list[NodeState], may_wake: bool) -> None:
-        entries, run = read_json(timetable.FILE), invocation("slurmctld.service")
+        entries, run = timetable.read_entries(view), invocation("slurmctld.service")
         closes = live.closing_time()
-        if entries is None or (not entries and not closes and run == self._clean_run):
+        if not entries and not closes and run == self._clean_run:
             return
         found, now, zone = reservations.read(), time.time(), local_zone()
         self._clean_run = None if entries or closes or found else run

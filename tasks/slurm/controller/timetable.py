@@ -1,17 +1,16 @@
 """Turns the weekly hours of `slurm_timetable` into dated periods."""
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, tzinfo
 from itertools import pairwise
 from pathlib import Path
 
-from cluster_os.view import Values
+from cluster_os.system import read_json
+from cluster_os.view import Values, View
 
-# The playbook writes it, and has checked the form of each entry.
-FILE = Path("/etc/slurm/timetable-v1.json")
-DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
+# The playbook writes it, with the hours as numbers.
+FILE = Path("/etc/slurm/timetable-v2.json")
 # Two weeks hold each weekly gap in full.
 AHEAD_DAYS = 15
 PREFIX = "timetable-"
@@ -38,24 +37,24 @@ class Period:
         return bool(self.course) and self.start - early_s <= now < self.end
 
 
-def weekdays(hours: str) -> set[int]:
-    found: set[int] = set()
-    for first, last in re.findall(r"([a-z]+)(?:-([a-z]+))?", hours.lower()):
-        start, end = DAYS.index(first), DAYS.index(last or first)
-        found.update((start + step) % 7 for step in range((end - start) % 7 + 1))
-    return found
+def read_entries(view: View) -> list[Values]:
+    """Until the playbook has written the file, as during an upgrade, the agent's reading counts."""
+    entries: list[Values] | None = read_json(FILE)
+    if entries is not None:
+        return entries
+    given = view.vars.get("slurm_timetable")
+    return [e for e in given or [] if isinstance(e, dict) and isinstance(e.get("hours"), dict)]
 
 
-def occurrences(hours: str, now: float, zone: tzinfo) -> Iterator[tuple[int, int]]:
-    """Of hours such as `Mon-Wed,Fri 22:00-06:00`, by the wall clock and from two days ago."""
-    days, clock = weekdays(hours), re.findall(r"(\d+):(\d+)", hours)
-    first, last = (timedelta(hours=int(hour), minutes=int(minute)) for hour, minute in clock)
+def occurrences(hours: Values, now: float, zone: tzinfo) -> Iterator[tuple[int, int]]:
+    """By the wall clock, and from two days ago."""
+    first, last = (timedelta(minutes=hours[key]) for key in ("start_minute", "end_minute"))
     last += timedelta(days=last <= first)
     today = datetime.fromtimestamp(now, zone).replace(hour=0, minute=0, second=0, microsecond=0)
     for day in (today + timedelta(days=count) for count in range(-2, AHEAD_DAYS + 1)):
         start, end = int((day + first).timestamp()), int((day + last).timestamp())
         # The hour that spring skips can leave nothing of a period.
-        if day.weekday() in days and start < end:
+        if day.weekday() in hours["days"] and start < end:
             yield start, end
 
 

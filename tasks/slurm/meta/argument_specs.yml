@@ -100,7 +100,7 @@ argument_specs:
             context:
               strict: true
               format: weekly_hours
-              pattern: '((Mon|Tue|Wed|Thu|Fri|Sat|Sun)(-(Mon|Tue|Wed|Thu|Fri|Sat|Sun))?(, ?(?=[A-Z])| (?=[0-9]))){1,7}([01]?[0-9]|2[0-3]):[0-5][0-9]-(([01]?[0-9]|2[0-3]):[0-5][0-9]|24:00)'
+              parsed: true
               takes: 'days and hours, such as Tue 10:00-12:00 or "Mon-Wed,Fri 8:00-18:00"'
         context:
           strict: true

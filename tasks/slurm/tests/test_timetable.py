@@ -3,18 +3,26 @@
 import math
 from dataclasses import replace
 from datetime import datetime
+from types import SimpleNamespace
 from zoneinfo import ZoneInfo
 
 import pytest
 
+from ..controller import timetable
 from ..controller.lesson_jobs import Job, changes_for, minutes_of
 from ..controller.rooms import gap_lines
-from ..controller.timetable import periods_of, weekdays
+from ..controller.timetable import periods_of, read_entries
 
 ZONE = ZoneInfo("Europe/Berlin")
 GROUPS = {"all": frozenset("ab"), "room": frozenset("a"), "annex": frozenset("b")}
-LESSON = {"nodes": "room", "course": "physics", "hours": "Tue 10:00-12:00"}
-CLOSED = {"nodes": "all", "hours": "Mon-Fri 8:00-18:00"}
+
+
+def hours(days, start, end):
+    return {"days": days, "start_minute": 60 * start, "end_minute": 60 * end}
+
+
+LESSON = {"nodes": "room", "course": "physics", "hours": hours([1], 10, 12)}
+CLOSED = {"nodes": "all", "hours": hours([0, 1, 2, 3, 4], 8, 18)}
 
 
 def at(text):
@@ -34,21 +42,25 @@ def shown(entries, now):
     ]
 
 
-@pytest.mark.parametrize("day, hours", [("2027-03-22", 167), ("2027-10-25", 169)])
-def test_a_lesson_keeps_its_hour_when_the_clocks_change(day, hours):
+@pytest.mark.parametrize("day, length", [("2027-03-22", 167), ("2027-10-25", 169)])
+def test_a_lesson_keeps_its_hour_when_the_clocks_change(day, length):
     first, second, *_ = periods_of([LESSON], GROUPS, at(day), ZONE)
-    assert second.start - first.start == hours * 3600
+    assert second.start - first.start == length * 3600
     assert set(shown([LESSON], at(day))) == {("Tue 10:00", "Tue 12:00", "physics", "a")}
 
 
 @pytest.mark.parametrize("now", ["2027-03-28 04:00", "2027-10-31 04:00"])
 def test_a_night_ends_at_its_hour_when_the_clocks_change_in_it(now):
-    night = {"nodes": "room", "hours": "Sat 22:00-06:00"}
+    night = {"nodes": "room", "hours": hours([5], 22, 6)}
     assert periods_of([night], GROUPS, at(now), ZONE)[0].end == at(now) + 2 * 3600
 
 
-def test_days_are_lists_and_ranges_also_across_sunday():
-    assert weekdays("Sat-Mon, Wed 0:00-24:00") == {5, 6, 0, 2}
+def test_the_agents_reading_counts_until_the_playbook_has_written_the_file(tmp_path, monkeypatch):
+    monkeypatch.setattr(timetable, "FILE", tmp_path / "timetable.json")
+    view = SimpleNamespace(vars={"slurm_timetable": [LESSON, {"hours": "{{ later }}"}]})
+    assert read_entries(view) == [LESSON]
+    timetable.FILE.write_text("[]")
+    assert read_entries(view) == []
 
 
 def test_a_lesson_is_cut_out_of_closed_hours():

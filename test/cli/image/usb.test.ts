@@ -155,7 +155,7 @@ test('a device must be a whole, removable, unmounted disk with room', () => {
     [{ type: 'part' }, /is a partition/],
     [{ children: [{ ...STICK, mountpoint: '/media/photos' }] }, /mounted at \/media\/photos/],
     [{ ro: true }, /read-only/],
-    [{ size: 2 ** 29 }, /has only 0\.5 GiB/],
+    [{ size: 2 ** 29 }, /has only 512\.0 MiB/],
   ]
   for (const [other, message] of refusals) {
     assert.throws(() => checkDevice({ ...STICK, ...other }, 2 ** 30), message)

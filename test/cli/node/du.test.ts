@@ -1,10 +1,11 @@
 // cluster-os du, on real folders.
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { formatSize, measure } from '../../../tasks/shared/commands/du.ts'
+import { measure } from '../../../tasks/shared/commands/du.ts'
 import { suite } from '../../harness.ts'
 import { callCli } from '../call.ts'
 
@@ -37,11 +38,6 @@ test('a missing home and an unknown user are errors', async () => {
   await assert.rejects(measure(join(home, 'none'), signal), { code: 'FILE_UNREADABLE' })
   const { error } = await callCli(['du', '../../etc'])
   assert.match(String(error), /there is no user "..\/..\/etc"/)
-})
-
-test('a size has the largest unit that it fills', () => {
-  const shown = [0, 1023, 1024, 1.5 * MIB, 2 ** 50].map(formatSize)
-  assert.deepEqual(shown, ['0 B', '1023 B', '1.0 KiB', '1.5 MiB', '1024.0 TiB'])
 })
 
 test.run()

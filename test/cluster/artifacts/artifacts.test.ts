@@ -229,7 +229,7 @@ test('a full disk is named before anything is fetched, and the transfer starts w
   let free = CHUNK_BYTES
   return withMembers([{}, { freeBytes: () => free }], async (first, second) => {
     await add(first)
-    await assert.rejects(add(second), /the disk is full: 40 MiB needed, 4 MiB free/)
+    await assert.rejects(add(second), /the disk is full: 40\.0 MiB needed, 4\.0 MiB free/)
     second.artifacts.want([SHA256])
     await until(() => second.artifacts.pending(SHA256).isFault)
     assert.match(second.artifacts.pending(SHA256).message, /the disk is full/)

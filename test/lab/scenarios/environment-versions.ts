@@ -121,7 +121,7 @@ test('a site role gets a pinned artifact, and a removed environment is gone', as
   }
   assert.match(
     await node.read('cluster-os artifact list'),
-    new RegExp(`${sha256} +9 MiB +4 +in use`),
+    new RegExp(`${sha256} +9\\.\\d MiB +4 +in use`),
   )
 })
 

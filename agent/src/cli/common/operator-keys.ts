@@ -1,10 +1,10 @@
 // Shared by the operator's commands: choosing the cluster's folder, opening its keys, parsing
 // times, and writing signed statements for members.
+
 import { dirname, join, resolve } from 'node:path'
 import { ACCEPTED_RESULTS, NOT_STORED } from '../../cluster/agent/control/add-statement.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
-import { parseDuration } from '../../cluster/identity/dates.ts'
 import { openKey } from '../../cluster/identity/encrypted-key.ts'
 import { type Cluster, isName, rootOf } from '../../cluster/identity/files/cluster-file.ts'
 import {
@@ -23,6 +23,7 @@ import { systemClock } from '../../shared/sys/clock.ts'
 import { entryAt } from '../../shared/sys/durable-write.ts'
 import { homeFolder } from '../../shared/sys/env.ts'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
+import { parseDuration } from '../../shared/text/duration.ts'
 import { openWithPassword } from './password-prompt.ts'
 
 export interface OperatingFlags extends Flags, AskFlags {

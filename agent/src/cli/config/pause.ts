@@ -3,9 +3,10 @@
 
 import { parseDesired, withServices } from '../../cluster/config/document.ts'
 import { withPause } from '../../cluster/config/pause.ts'
-import { parseDuration, utcText } from '../../cluster/identity/dates.ts'
+import { utcText } from '../../cluster/identity/dates.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
+import { parseDuration } from '../../shared/text/duration.ts'
 import { nowS } from '../common/operator-keys.ts'
 import { activeConfig, applyDocument, type ConfigFlags } from './config-apply.ts'
 

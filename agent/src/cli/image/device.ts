@@ -3,7 +3,7 @@
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { gibibytes } from '../common/format.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { runTool } from './tools.ts'
 
 /** A row of `lsblk --json --bytes`. */
@@ -50,7 +50,7 @@ export function checkDevice(device: Device, neededBytes: number): void {
   if (device.ro) refuse('is read-only', 'check its write-protect switch')
   if (device['log-sec'] !== 512) refuse('does not have 512-byte sectors', 'use another stick')
   if (device.size < neededBytes) {
-    refuse(`has only ${gibibytes(device.size)}`, `the stick needs ${gibibytes(neededBytes)}`)
+    refuse(`has only ${sizeText(device.size)}`, `the stick needs ${sizeText(neededBytes)}`)
   }
 }
 
@@ -59,7 +59,7 @@ function mountsOf({ mountpoint, children = [] }: Device): string[] {
 }
 
 export async function confirmErase(device: Device, context: CommandContext): Promise<void> {
-  const what = `${device.path} (${escapeLine(device.model ?? 'no model')}, ${gibibytes(device.size)})`
+  const what = `${device.path} (${escapeLine(device.model ?? 'no model')}, ${sizeText(device.size)})`
   const question = `Everything on ${what} will be erased. Type its path to confirm: `
   if ((await context.ask?.(question, false))?.trim() === device.path) return
   throw new ClusterError('USAGE', `erasing ${what} was not confirmed; nothing was written`, {

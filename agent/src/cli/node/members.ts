@@ -8,7 +8,7 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
-import { gibibytes } from '../common/format.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { table } from '../common/table.ts'
 import { memberName } from './health.ts'
 import { drainHere } from './role-programs.ts'
@@ -197,7 +197,7 @@ function sized(name = 'unknown', bytes?: number): string {
 }
 
 function size(bytes: number | undefined): string {
-  return typeof bytes === 'number' ? gibibytes(bytes) : '?'
+  return typeof bytes === 'number' ? sizeText(bytes) : '?'
 }
 
 function tell(event: TimedEvent): string {

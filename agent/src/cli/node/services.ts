@@ -3,12 +3,12 @@
 
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askOnce } from '../../cluster/client/control-client.ts'
-import { parseDuration } from '../../cluster/identity/dates.ts'
 import { serviceName } from '../../cluster/placement/placement.ts'
 import type { NodeReason, ServiceStatus } from '../../cluster/rollout/summary.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
+import { parseDuration } from '../../shared/text/duration.ts'
 import { firstNames } from '../../shared/text/first-names.ts'
 import { type ChangedRole, inEffectLine, isOpen } from './own-change.ts'
 import { progressBoard } from './progress-board.ts'

@@ -12,7 +12,7 @@ import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { fileKind } from '../../shared/sys/files.ts'
-import { gibibytes } from '../common/format.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { table } from '../common/table.ts'
 import { type Health, healthOf, memberName } from './health.ts'
 import { askMembers } from './members.ts'
@@ -165,7 +165,7 @@ function headline({ nodes, services }: Screen): string {
     ...(asleep === 0 ? [] : [`${asleep} asleep`]),
     ...(services === undefined ? [] : [`${ready} of ${services.length} services ready`]),
     `${sum((node) => node.cpus)} CPUs`,
-    gibibytes(sum((node) => node.memoryBytes)),
+    sizeText(sum((node) => node.memoryBytes)),
     ...(gpus === 0 ? [] : [`${gpus} ${gpus === 1 ? 'GPU' : 'GPUs'}`]),
   ].join(', ')
 }
@@ -181,7 +181,7 @@ function nodesText(nodes: readonly NodeRow[], isVerbose: boolean): string {
     state,
     address ?? '-',
     String(cpus ?? '?'),
-    memoryBytes === null ? '?' : gibibytes(memoryBytes),
+    memoryBytes === null ? '?' : sizeText(memoryBytes),
     [...Map.groupBy(gpus, String)].map(([model, own]) => `${own.length} x ${model}`).join(', ') ||
       '-',
     notes.map((note) => (note === 'loaded' ? 'high CPU load' : note)).join(', '),

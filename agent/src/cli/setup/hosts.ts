@@ -1,7 +1,8 @@
 // Checks the machines over SSH before anything is installed on them.
+
 import { providerOf } from '../../cluster/services/providers.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { gibibytes } from '../common/format.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { CLOCK_SLACK_S, nowS } from '../common/operator-keys.ts'
 import { parseLogin } from '../remote/logins.ts'
 import { openShell } from '../remote/open-shell.ts'
@@ -96,7 +97,7 @@ const bytesOf = (kibibytes: string | undefined): number => 1024 * Number(kibibyt
 
 function describe({ system, architecture, memory, free }: HostFacts): string {
   const note = system === 'debian 13' && architecture === 'amd64' ? '' : ' (not tested)'
-  const sizes = `${gibibytes(bytesOf(memory))} of memory, ${gibibytes(bytesOf(free))} free`
+  const sizes = `${sizeText(bytesOf(memory))} of memory, ${sizeText(bytesOf(free))} free`
   return `${system} on ${architecture}${note}, ${sizes}`
 }
 
@@ -119,7 +120,7 @@ export function problemsOf(facts: HostFacts, expected: Expected): string[] {
     [ipv6 === undefined, 'its kernel has no IPv6; remove ipv6.disable=1 from its command line'],
     [
       bytesOf(free) < MIN_FREE_BYTES,
-      `/var has ${gibibytes(bytesOf(free))} free, and needs ${gibibytes(MIN_FREE_BYTES)}`,
+      `/var has ${sizeText(bytesOf(free))} free, and needs ${sizeText(MIN_FREE_BYTES)}`,
     ],
     [
       Math.abs(Number(time) - nowS()) > CLOCK_SLACK_S,

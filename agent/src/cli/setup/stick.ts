@@ -1,10 +1,11 @@
 // The questions and steps that end with an installer stick.
+
 import { dirname, join } from 'node:path'
 import { isPassphrase, isSsid } from '../../cluster/identity/files/seed-file.ts'
 import { DISTRIBUTION } from '../../cluster/services/first-choices.ts'
 import { ownUid } from '../../shared/sys/durable-write.ts'
 import { fileKind, listFolder, readText, workFolder, writeAtomic } from '../../shared/sys/files.ts'
-import { gibibytes } from '../common/format.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { installationFolder } from '../common/installed-program.ts'
 import { placeOf } from '../common/operator-keys.ts'
 import { secretLine } from '../common/password-prompt.ts'
@@ -39,7 +40,7 @@ export async function askStick(target: Target, dialog: Dialog): Promise<void> {
   const bytes = await askImage(target, dialog)
   if ((flags.out ?? state.answers.out) === undefined) {
     for (const { path, size, model } of await removableDevices()) {
-      dialog.say(`  ${path}  ${gibibytes(size)}  ${model ?? ''}`)
+      dialog.say(`  ${path}  ${sizeText(size)}  ${model ?? ''}`)
     }
   }
   await dialog.answer('out', {

@@ -1,9 +1,10 @@
 // Checks this machine's programs and disk space before a long step.
+
 import { delimiter, join } from 'node:path'
 import { environment } from '../../shared/sys/env.ts'
 import { isExecutable } from '../../shared/sys/files.ts'
 import { freeBytes } from '../../shared/sys/large-files.ts'
-import { gibibytes } from '../common/format.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { refuse } from './dialog.ts'
 
 /** Debian's `secure_path`. */
@@ -12,7 +13,7 @@ const SYSTEM_FOLDERS = ['/usr/local', '/usr', ''].flatMap((top) => [`${top}/sbin
 export function checkSpace(folder: string, bytes: number, purpose: string): void {
   const free = freeBytes(folder)
   if (free >= bytes) return
-  const message = `${folder} has ${gibibytes(free)} free, and ${purpose} needs ${gibibytes(bytes)}`
+  const message = `${folder} has ${sizeText(free)} free, and ${purpose} needs ${sizeText(bytes)}`
   refuse(message, 'free space there')
 }
 

@@ -1,9 +1,10 @@
 // One-time links that set a password. The configuration gets a digest of each; the link itself is
 // only in the operator's file.
+
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
+import formula from '../../../../tasks/lib/cluster_os/formula.json' with { type: 'json' }
 import type { ConfigView } from '../../cluster/config/active-config.ts'
-import { parseDuration } from '../../cluster/identity/dates.ts'
 import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
 import { isPresent } from '../../cluster/node/member-view.ts'
 import { parseValues } from '../../cluster/rollout/values.ts'
@@ -11,15 +12,15 @@ import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { randomToken } from '../../shared/sys/random.ts'
+import { parseDuration } from '../../shared/text/duration.ts'
 import { nowS, operatorFolder, placeOf } from '../common/operator-keys.ts'
 import { applyDocument } from '../config/config-apply.ts'
 import type { Uids } from '../config/uids.ts'
 import { askMembers } from '../node/members.ts'
 import { type Entry, type UserFlags, withUsers } from './entries.ts'
 
-/** A spreadsheet may split at any of three delimiters, and runs what starts like a formula. */
 const csvCell = (text: string): string =>
-  `"${text.replaceAll(/(^|[,;\t])(?=[\s"]*[=+@＝＋＠－-])/g, "$1'").replaceAll('"', '""')}"`
+  `"${text.replaceAll(new RegExp(formula.pattern, 'g'), "$1'").replaceAll('"', '""')}"`
 
 /** The hub's address: that of --url, or the `invitation_url` that a role publishes. */
 async function pageOf(flags: UserFlags, context: CommandContext): Promise<string> {

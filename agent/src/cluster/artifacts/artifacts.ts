@@ -1,7 +1,9 @@
 // Artifacts are large files that roles need on their nodes. This keeps the wanted ones here: it
 // fetches them one at a time, serves them to other members, and removes those no longer wanted.
+
 import { type Clock, withLimit } from '../../shared/sys/clock.ts'
 import { openToRead } from '../../shared/sys/large-files.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import type { Call, Calls } from '../gate/handlers.ts'
 import { GateRefusal } from '../gate/stream.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
@@ -15,7 +17,6 @@ import {
   MAX_ARTIFACT_BYTES,
   SHA256,
   type StoreOptions,
-  sizeText,
 } from './store.ts'
 
 export interface ArtifactsPort

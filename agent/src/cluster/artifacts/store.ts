@@ -1,11 +1,13 @@
 // The artifacts of this node: large files named by their SHA-256. Beside each lies its chunk list,
 // the SHA-256 of every chunk, by which other nodes check what they fetch from here.
+
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { writeInBackground } from '../../shared/sys/background-write.ts'
 import type { Clock } from '../../shared/sys/clock.ts'
 import { makePrivateFolder, readIfThere } from '../../shared/sys/durable-write.ts'
 import * as files from '../../shared/sys/large-files.ts'
+import { sizeText } from '../../shared/text/size.ts'
 import { hashPaced, type Pacer } from './pacer.ts'
 
 export const SHA256 = /^[0-9a-f]{64}$/
@@ -27,11 +29,6 @@ const UNUSED_WHEN_FULL_MS = 10 * 60_000
 export const chunkCount = (bytes: number): number => Math.ceil(bytes / CHUNK_BYTES)
 export const chunkLength = (bytes: number, index: number): number =>
   Math.min(CHUNK_BYTES, bytes - index * CHUNK_BYTES)
-
-export function sizeText(bytes: number): string {
-  if (bytes >= 2 ** 30) return `${(bytes / 2 ** 30).toFixed(1)} GiB`
-  return bytes >= 2 ** 20 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`
-}
 
 /** A fault of this node's disk, which no other holder can help with. */
 export class DiskError extends Error {}

@@ -1,4 +1,5 @@
 // Reads the keys of role.yml that describe a service (cluster/services/service-keys.ts).
+import { durationMs } from '../../shared/text/duration.ts'
 import {
   type FieldReader,
   Fields,
@@ -9,7 +10,6 @@ import {
 import {
   type CommandSpec,
   DEFAULT_FAILOVER_MS,
-  durationMs,
   FAILOVER_AFTER,
   failoverAfterMs,
   GROUP_NAME,

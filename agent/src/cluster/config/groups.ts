@@ -1,6 +1,7 @@
 // `groups:` of the configuration: which members a group has, by name, by label or by count.
+import { durationMs } from '../../shared/text/duration.ts'
 import type { YamlNode } from '../../shared/yaml/node.ts'
-import { durationMs, GROUP_NAME } from '../services/service-keys.ts'
+import { GROUP_NAME } from '../services/service-keys.ts'
 import { bad, between, listOf, matching, namesOf, type Reader, readKeys } from './readers.ts'
 
 export interface Group {

@@ -1,7 +1,9 @@
 // Keeps the server sets and the down timers. Every node stores and publishes the newest set that it
 // has seen, and computes the same proposal. Only the role's coordinator records a change.
+
 import type { Clock } from '../../shared/sys/clock.ts'
 import { randomToken } from '../../shared/sys/random.ts'
+import { durationMs } from '../../shared/text/duration.ts'
 import { isPresent } from '../node/member-view.ts'
 import { readServerSet } from '../node/parse-details.ts'
 import type { ServerSet } from '../node/published.ts'
@@ -13,7 +15,7 @@ import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { RoleWork } from '../reconciler/assignment.ts'
 import { isTarget } from '../rollout/summary.ts'
 import type { Values } from '../rollout/values.ts'
-import { durationMs, type ServersSpec } from '../services/service-keys.ts'
+import { type ServersSpec } from '../services/service-keys.ts'
 import * as sets from './server-set.ts'
 
 export interface ServersPort {

@@ -1,5 +1,6 @@
 // What a role needs beyond its playbook to carry a service. Built-in roles and a site's own roles
 // state it with the same keys of role.yml: docs/extend/roles.md.
+import { durationMs } from '../../shared/text/duration.ts'
 
 export interface SecretSpec {
   /** Only members of this group get it. */
@@ -131,12 +132,6 @@ export const DEFAULT_FAILOVER_MS = 30_000
 export function failoverAfterMs(text: string): number | undefined {
   const ms = durationMs(text) ?? 0
   return ms >= 5000 && ms <= 3_600_000 ? ms : undefined
-}
-
-/** Milliseconds of `10s`, `2m` or `1h`. */
-export function durationMs(text: string): number | undefined {
-  const [, count, unit = ''] = /^(\d{1,6})([smh])$/.exec(text) ?? []
-  return count === undefined ? undefined : Number(count) * 1000 * 60 ** 'smh'.indexOf(unit)
 }
 
 /** `8080`, `8080/tcp` or `60000-61000/udp`; undefined for anything else. */

@@ -1,5 +1,6 @@
 // Lookups in files that hold many values: csvfile, ini and properties.
 
+import { parse } from 'csv-parse/sync'
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { decodeAs } from '../../shared/text/codecs.ts'
 import { type ConfigSections, parseConfig } from '../../shared/text/config-parser.ts'
@@ -27,33 +28,15 @@ function read(call: LookupCall, name: string, options: Options): string {
   return decodeAs(call.sources.readBytes(path), encoding)
 }
 
-/** Rows of a CSV text, with quotes that may hold separators and line ends. */
-function readCsv(text: string, separator: string): string[][] {
-  const rows: string[][] = []
-  let row: string[] = []
-  let cell = ''
-  let isQuoted = false
-  const endRow = (): void => {
-    if (row.length > 0 || cell !== '') rows.push([...row, cell])
-    row = []
-    cell = ''
-  }
-  for (let index = 0; index < text.length; index += 1) {
-    const mark = text[index] as string
-    if (isQuoted) {
-      if (mark !== '"') cell += mark
-      else if (text[index + 1] === '"') cell += text[(index += 1)]
-      else isQuoted = false
-    } else if (mark === '"' && cell === '') isQuoted = true
-    else if (mark === separator) {
-      row.push(cell)
-      cell = ''
-    } else if (mark === '\n' || mark === '\r') endRow()
-    else cell += mark
-  }
-  endRow()
-  return rows
-}
+/** As lenient as Python's csv module. */
+const readCsv = (text: string, delimiter: string): string[][] =>
+  parse(text, {
+    delimiter,
+    record_delimiter: ['\r\n', '\n', '\r'],
+    relax_column_count: true,
+    relax_quotes: true,
+    skip_empty_lines: true,
+  })
 
 export const CSV_OPTIONS = ['file', 'delimiter', 'col', 'keycol', 'default', 'encoding']
 

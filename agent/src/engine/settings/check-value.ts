@@ -9,6 +9,7 @@ import {
 } from '../../engine/settings/declaration.ts'
 import { nearest } from '../../shared/value/did-you-mean.ts'
 import { formOf, valueText } from './describe.ts'
+import { parseWeekly } from './weekly.ts'
 
 /** Only a node can render a template, so it passes until then. */
 export const TEMPLATE = /\{[{%#]/
@@ -79,11 +80,12 @@ export function numberOf(value: unknown, units?: Readonly<Record<string, number>
 }
 
 function isAllowed(value: unknown, { choices, context }: Setting): boolean {
-  const { pattern, units, min, max } = context
+  const { pattern, format, parsed, units, min, max } = context
   const text = textOf(value)
   if (choices?.some((choice) => textOf(choice) === text) === false) return false
   if (pattern !== undefined && (typeof value === 'object' || !wholePattern(pattern).test(text)))
     return false
+  if (parsed && format && parseWeekly(text, format) === undefined) return false
   if ((units ?? min ?? max) === undefined) return true
   const number = numberOf(value, units)
   return number >= (min ?? number) && number <= (max ?? number)

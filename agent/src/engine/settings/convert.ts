@@ -1,16 +1,16 @@
 // Turns a setting as the operator wrote it into the one form that its role reads.
+import { UNIT_SECONDS } from '../../shared/text/duration.ts'
 import { isMapping, itemsOf, mistakesIn, numberOf } from './check-value.ts'
 import { findSetting, itemOf, type Setting } from './declaration.ts'
 import { valueText } from './describe.ts'
-import { weeklyHours, weeklyTime } from './weekly.ts'
+import { FORMATS, parseWeekly } from './weekly.ts'
 
 export const QUANTITY = /^(\d+(?:\.\d+)?) ?([A-Za-z]+)$/
 const TRUE = /^(?:true|yes|on|[yt]|1(?:\.0)?)$/i
 const SECONDS: ReadonlyMap<string, number> = new Map([
-  ...Object.entries({ s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 }),
+  ...Object.entries(UNIT_SECONDS),
   ...Object.entries({ seconds: 1, minutes: 60, hours: 3600, days: 86_400 }),
 ])
-const FORMATS = { weekly_hours: weeklyHours, weekly_time: weeklyTime }
 const EMPTY: Readonly<Record<string, unknown>> = { str: '', list: [], dict: {} }
 
 /** G, GB, Gi and GiB all mean 1024 M, as in systemd and GlusterFS. */
@@ -70,6 +70,7 @@ function typed(value: unknown, setting: Setting): unknown {
   if (type === 'list') return mapMembers(itemsOf(value, setting), setting, typed)
   if (type === 'int' || type === 'float' || context.units) return numberOf(value, context.units)
   if (typeof value !== 'string') return mapMembers(value, setting, typed)
+  if (context.parsed && context.format) return parseWeekly(value, context.format)
   return context.pattern === undefined ? value : value.replace(/\n$/, '')
 }
 

@@ -18,6 +18,7 @@ const Context = z.object({
   pattern: z.string().refine(isPattern, 'not a regular expression').optional(),
   // Ansible leaves `context` to the author, who may have another use for this common word.
   format: z.enum(['weekly_hours', 'weekly_time']).optional().catch(undefined),
+  parsed: z.boolean().optional().catch(undefined),
   refers_to: NameKind.optional(),
   keys_refer_to: NameKind.optional(),
   usual_min: z.number().optional(),

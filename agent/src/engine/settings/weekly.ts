@@ -1,5 +1,5 @@
-// Reads days of the week and times of day as people write them, and rewrites them in the one
-// spelling that roles parse: `Mon-Wed,Fri 8:00-18:00`.
+// Reads days of the week and times of day as people write them. A role gets them as numbers, or in
+// one spelling: `Mon-Wed,Fri 8:00-18:00`.
 
 const DAYS = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday']
 const PHRASES: readonly (readonly [RegExp, string])[] = [
@@ -39,6 +39,32 @@ export function weeklyHours(text: string): string | undefined {
 export function weeklyTime(text: string): string | undefined {
   const { days = '', start, end } = readWeekly(text) ?? {}
   return start && !end && /^\w+$/.test(days) ? `${days} ${clockText(start.minutes)}` : undefined
+}
+
+export const FORMATS = { weekly_hours: weeklyHours, weekly_time: weeklyTime }
+
+/** `days` count from Monday as 0. An end that is not after the start is on the next day. */
+export interface ParsedWeekly {
+  readonly days: readonly number[]
+  readonly start_minute: number
+  readonly end_minute?: number
+}
+
+/** Undefined if the text is not of that format. */
+export function parseWeekly(text: string, format: keyof typeof FORMATS): ParsedWeekly | undefined {
+  const found = FORMATS[format](text) === undefined ? undefined : readWeekly(text)
+  if (found === undefined) return undefined
+  const days = found.days.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range
+      .split('-')
+      .map((day) => DAYS.findIndex((name) => name.startsWith(day)))
+    return Array.from({ length: ((last - first + 7) % 7) + 1 }, (_, step) => (first + step) % 7)
+  })
+  return {
+    days: [...new Set(days)].toSorted((a, b) => a - b),
+    start_minute: found.start.minutes,
+    ...(found.end && { end_minute: found.end.minutes }),
+  }
 }
 
 /** The rest of a sentence about a span that is valid, but is probably not the one meant. */

@@ -3,7 +3,8 @@
 
 import { ClusterError, type Position } from '../../shared/errors.ts'
 import { spend } from '../../shared/value/budget.ts'
-import { Needy, nearest } from '../../shared/value/missing.ts'
+import { nearestName } from '../../shared/value/did-you-mean.ts'
+import { Needy } from '../../shared/value/missing.ts'
 import { undefinedError } from '../../shared/value/python.ts'
 import { Undefined, Unknown, type Value } from '../../shared/value/value.ts'
 import { FILTERS } from './filters/index.ts'
@@ -91,7 +92,7 @@ function passedOn(missing: Undefined): Undefined {
 }
 
 export function unknownName(kind: 'filter' | 'test', name: string): ClusterError {
-  const near = nearest(name, namesOf(kind))
+  const near = nearestName(name, namesOf(kind))
   const hint = near === undefined ? undefined : `did you mean '${near}'?`
   return new ClusterError('TEMPLATE_SYNTAX', `no ${kind} is named '${name}'`, { hint })
 }

@@ -1,8 +1,8 @@
 // The known word that is nearest to a mistyped one, for hints.
 
-/** The word within two edits (one for short words), or undefined. */
-export function nearest(word: string, known: Iterable<string>): string | undefined {
-  const limit = word.length <= 3 ? 1 : 2
+/** The word within `maxEdits` edits (one for short words), or undefined. */
+export function nearest(word: string, known: Iterable<string>, maxEdits = 2): string | undefined {
+  const limit = word.length <= 3 ? 1 : maxEdits
   let best: string | undefined
   let bestDistance = limit + 1
   for (const candidate of known) {
@@ -39,3 +39,7 @@ function editDistance(a: string, b: string, limit: number): number {
   }
   return row[b.length] as number
 }
+
+/** For variables and filters, whose names are long: a third of the letters may differ. */
+export const nearestName = (name: string, known: Iterable<string>): string | undefined =>
+  nearest(name, known, Math.ceil(name.length / 3))

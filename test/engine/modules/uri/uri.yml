@@ -12,6 +12,16 @@
   state: {}
   answers: [{ stdout: "0 1 41 5 aaf4c61ddcc5e8a2dabede0f3b482cd9aea9434d 5d41402abc4b2a76b9719d911017c592 - 2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824 -\n\nHTTP/1.1 200 OK\nContent-Type: text/plain\nhello" }]
   expect: { status: ok, result: { content: hello, msg: OK (unknown bytes) }, lacks: [json] }
+- name: reads the content in the charset that the reply names
+  params: { url: "http://h/", return_content: true }
+  state: {}
+  answers: [{ stdout: "0 1 63 2 aaf4c61ddcc5e8a2dabede0f3b482cd9aea9434d 5d41402abc4b2a76b9719d911017c592 - 2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824 -\n\nHTTP/1.1 200 OK\nContent-Type: text/plain; charset=windows-1251\né" }]
+  expect: { status: ok, result: { content: Г© } }
+- name: reads it as UTF-8 if that charset is unknown
+  params: { url: "http://h/", return_content: true }
+  state: {}
+  answers: [{ stdout: "0 1 63 2 aaf4c61ddcc5e8a2dabede0f3b482cd9aea9434d 5d41402abc4b2a76b9719d911017c592 - 2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824 -\n\nHTTP/1.1 200 OK\nContent-Type: text/plain; charset=no-such-page\né" }]
+  expect: { status: ok, result: { content: é } }
 - name: fails on a status that is not wanted
   params: { url: "http://h/", return_content: true }
   state: {}

@@ -1,4 +1,5 @@
 // An IPv4 or IPv6 address and a port, with one canonical text form and one binary form.
+import { ipText, readIpv4, readIpv6 } from '../../../shared/text/ip.ts'
 import { type Codec, checked, list, port } from './codec.ts'
 
 export interface Address {
@@ -14,12 +15,12 @@ export interface Address {
  */
 export function makeAddress(host: string, port: number): Address | undefined {
   if (!Number.isInteger(port) || port < 1 || port > 0xffff) return undefined
-  const four = readFour(host)
+  const four = readIpv4(host)
   if (four !== undefined) return { family: 4, host: four.join('.'), port }
-  const six = readSix(host)
+  const six = readIpv6(host)
   if (six === undefined) return undefined
-  if (!isMapped(six)) return { family: 6, host: writeSix(six), port }
-  return { family: 4, host: six.slice(6).flatMap(bytesOf).join('.'), port }
+  if (!isMapped(six)) return { family: 6, host: ipText(six), port }
+  return { family: 4, host: six.slice(12).join('.'), port }
 }
 
 /** The canonical text form: `host:port` or `[host]:port`. */
@@ -46,9 +47,10 @@ export const address: Codec<Address> = {
     const family = reader.u8()
     if (family === 4) return { family, host: ipv4.read(reader), port: port.read(reader) }
     if (family !== 6) reader.refuse('address')
-    const groups = Array.from({ length: 8 }, () => reader.u16())
-    if (isMapped(groups)) reader.refuse('address')
-    return { family: 6, host: writeSix(groups), port: port.read(reader) }
+    // A reader that has refused gives zeros, but no bytes.
+    const bytes = Array.from({ length: 16 }, () => reader.u8())
+    if (isMapped(bytes)) reader.refuse('address')
+    return { family: 6, host: ipText(bytes), port: port.read(reader) }
   },
   write: (writer, value) => {
     if (parseAddress(addressKey(value)) === undefined) {
@@ -56,7 +58,7 @@ export const address: Codec<Address> = {
     }
     writer.u8(value.family)
     if (value.family === 4) ipv4.write(writer, value.host)
-    else for (const group of readSix(value.host) ?? []) writer.u16(group)
+    else for (const byte of readIpv6(value.host) ?? []) writer.u8(byte)
     port.write(writer, value.port)
   },
 }
@@ -79,60 +81,12 @@ export const addressList: Codec<readonly Address[]> = list(MAX_ADDRESSES, place)
 export const ipv4: Codec<string> = {
   read: (reader) => reader.bytes(4).join('.'),
   write: (writer, value) => {
-    const four = readFour(value)
+    const four = readIpv4(value)
     if (four === undefined) throw new RangeError(`${value} is not an IPv4 address`)
     for (const byte of four) writer.u8(byte)
   },
 }
 
-/** Rejects leading zeros, which some parsers read as octal. */
-function isDecimal(part: string): boolean {
-  return /^(?:0|[1-9][0-9]{0,2})$/.test(part) && Number(part) < 256
-}
-
-function readFour(text: string): number[] | undefined {
-  const parts = text.split('.')
-  return parts.length === 4 && parts.every(isDecimal) ? parts.map(Number) : undefined
-}
-
-/** Parses any text form of RFC 4291 into the address's eight groups. */
-function readSix(text: string): number[] | undefined {
-  const dotted = /^(.*:)([0-9.]+)$/.exec(text.includes('.') ? text : '')
-  const four = dotted === null ? undefined : readFour(dotted[2] ?? '')
-  if (text.includes('.') && four === undefined) return undefined
-  const tail = four === undefined ? '' : pairs(four)
-  const halves = ((dotted?.[1] ?? text) + tail).split('::')
-  const [before = [], after = []] = halves.map((half) => (half === '' ? [] : half.split(':')))
-  const missing = 8 - before.length - after.length
-  if (halves.length > 2 || (halves.length === 2 ? missing < 1 : missing !== 0)) return undefined
-  const groups = [...before, ...Array.from({ length: missing }, () => '0'), ...after]
-  if (!groups.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return undefined
-  return groups.map((group) => Number.parseInt(group, 16))
-}
-
-function pairs([a = 0, b = 0, c = 0, d = 0]: readonly number[]): string {
-  return `${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}`
-}
-
-function bytesOf(group: number): number[] {
-  return [group >>> 8, group & 0xff]
-}
-
 /** `::ffff:a.b.c.d`, the form in which an IPv6 socket reports an IPv4 address. */
-function isMapped(groups: readonly number[]): boolean {
-  return groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff
-}
-
-/** RFC 5952: lowercase, no leading zeros, the first longest run of two zeros or more as `::`. */
-function writeSix(groups: readonly number[]): string {
-  let start = 0
-  let length = 1
-  for (let from = 0; from < 8; from++) {
-    let to = from
-    while (to < 8 && groups[to] === 0) to++
-    if (to - from > length) [start, length] = [from, to - from]
-  }
-  const texts = groups.map((group) => group.toString(16))
-  if (length < 2) return texts.join(':')
-  return `${texts.slice(0, start).join(':')}::${texts.slice(start + length).join(':')}`
-}
+const isMapped = (bytes: ArrayLike<number>): boolean =>
+  Array.from(bytes).every((byte, at) => at >= 12 || byte === (at < 10 ? 0 : 0xff))

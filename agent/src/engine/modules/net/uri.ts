@@ -1,7 +1,9 @@
 // uri: a request to a web server and its answer. Check mode sends none, so its result is unknown.
 
 import { posix } from 'node:path'
+import { MIMEType } from 'node:util'
 import * as z from 'zod'
+import { decodeAs } from '../../../shared/text/codecs.ts'
 import { isJson } from '../../../shared/value/plain-json.ts'
 import { str } from '../../../shared/value/python.ts'
 import { Unknown, type Value } from '../../../shared/value/value.ts'
@@ -256,10 +258,19 @@ async function judge(
   return { result, failure: `Status code was ${answer.status} and not ${wanted}: ${said}` }
 }
 
+/** As UTF-8 if the reply's type is malformed or names no known charset. */
+function replyText(body: Buffer, type: string): string {
+  try {
+    return decodeAs(body, new MIMEType(type).params.get('charset') ?? 'utf-8')
+  } catch {
+    return decodeAs(body, 'utf-8')
+  }
+}
+
 function fieldsOf(params: Params, answer: HttpAnswer): Record<string, unknown> {
   const headers = [...answer.headers].map(([name, value]) => [name.replaceAll('-', '_'), value])
   const type = answer.headers.get('content-type') ?? ''
-  const content = answer.body.toString(/iso-8859-1|latin-?1/i.test(type) ? 'latin1' : 'utf8')
+  const content = replyText(answer.body, type)
   const location = answer.headers.get('location')
   const ok = answerWords(answer.reason, answer.headers.get('content-length'))
   const said =

@@ -1,5 +1,6 @@
 // Addresses and networks of IPv4 and IPv6 as whole numbers, read and written as Python's netaddr
 // does.
+import { ipText, readIpv4, readIpv6 } from '../../../shared/text/ip.ts'
 
 export interface Address {
   readonly version: 4 | 6
@@ -48,29 +49,14 @@ function readPrefix(text: string, version: 4 | 6): number | undefined {
   return undefined
 }
 
-function readFour(text: string): bigint | undefined {
-  const parts = text.split('.')
-  if (parts.length !== 4 || !parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256)) {
-    return undefined
-  }
-  return parts.reduce((value, part) => value * 256n + BigInt(part), 0n)
-}
+const numberOf = (bytes: readonly number[] | undefined): bigint | undefined =>
+  bytes?.reduce((value, byte) => (value << 8n) | BigInt(byte), 0n)
 
-function readSix(text: string): bigint | undefined {
-  const dotted = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text)
-  const four = dotted === null ? undefined : readFour(dotted[2] ?? '')
-  if (dotted !== null && four === undefined) return undefined
-  const tail =
-    four === undefined ? '' : `${(four >> 16n).toString(16)}:${(four & 0xffffn).toString(16)}`
-  const halves = ((dotted?.[1] ?? text) + tail).split('::')
-  if (halves.length > 2) return undefined
-  const [before = [], after = []] = halves.map((half) => (half === '' ? [] : half.split(':')))
-  const missing = 8 - before.length - after.length
-  if (halves.length === 2 ? missing < 1 : missing !== 0) return undefined
-  const groups = [...before, ...Array.from({ length: missing }, () => '0'), ...after]
-  if (!groups.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return undefined
-  return groups.reduce((value, group) => (value << 16n) | BigInt(`0x${group}`), 0n)
-}
+/** netaddr reads a part with leading zeros as decimal. */
+const readFour = (text: string): bigint | undefined =>
+  numberOf(readIpv4(text.replaceAll(/\b0{1,2}(?=\d)/g, '')))
+
+const readSix = (text: string): bigint | undefined => numberOf(readIpv6(text))
 
 export function formatAddress(version: 4 | 6, value: bigint): string {
   if (version === 4) return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 255n).join('.')
@@ -78,22 +64,7 @@ export function formatAddress(version: 4 | 6, value: bigint): string {
   // Addresses that hold one of IPv4 are written with it, as C's inet_ntop does.
   if (high === 0xffffn) return `::ffff:${formatAddress(4, value & 0xffffffffn)}`
   if (high === 0n && value > 0xffffn) return `::${formatAddress(4, value)}`
-  const groups = groupsOf(value).map((group) => group.toString(16))
-  let best: { start: number; length: number } = { start: -1, length: 1 }
-  for (let start = 0; start < 8; start += 1) {
-    let end = start
-    while (groups[end] === '0') end += 1
-    if (end - start > best.length) best = { start, length: end - start }
-  }
-  if (best.start < 0) return groups.join(':')
-  const after = groups.slice(best.start + best.length)
-  return `${groups.slice(0, best.start).join(':')}::${after.join(':')}`
-}
-
-function groupsOf(value: bigint): number[] {
-  return Array.from({ length: 8 }, (_, index) =>
-    Number((value >> BigInt(112 - 16 * index)) & 0xffffn),
-  )
+  return ipText(Buffer.from(value.toString(16).padStart(32, '0'), 'hex'))
 }
 
 export function netmaskOf(version: 4 | 6, prefix: number): bigint {
