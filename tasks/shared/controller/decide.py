@@ -2,7 +2,7 @@
 of the view, so all nodes agree. The volume's own list of bricks is the record of who serves."""
 
 import hashlib
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from .view import COPIES, NO_DISK, Size, View, Volume
@@ -130,10 +130,22 @@ def has_quorum(view: View, volume: Volume) -> bool:
 
 def may_lose(volume: Volume, server: str) -> bool:
     """Whether the other servers hold every acknowledged write. A write needs two of three bricks,
-    or the first of two."""
+    or the first of two. Writes from a time of three servers may be on the second alone."""
     if server in volume.filling:
         return True
-    return not volume.filling and (len(volume.servers) >= COPIES or server != volume.servers[0])
+    is_redundant = server != volume.servers[0] and not volume.unhealed
+    return not volume.filling and (len(volume.servers) >= COPIES or is_redundant)
+
+
+def emptied(view: View, volume: Volume) -> tuple[str, ...]:
+    """Servers that are up, and have lost their brick."""
+    return tuple(e for e in volume.servers if view.is_up(e) and e in view.report(e).overdue)
+
+
+def may_give_up(view: View, volume: Volume, away: Sequence[str]) -> bool:
+    """For servers that are not up. Beside an emptied brick, one may have a write's last copy."""
+    is_spared = set(away) <= set(volume.filling) or (len(away) == 1 and may_lose(volume, away[0]))
+    return is_spared and not emptied(view, volume)
 
 
 def needs_consent(view: View, volume: Volume) -> str:
@@ -142,7 +154,7 @@ def needs_consent(view: View, volume: Volume) -> str:
     away = [each for each in volume.servers if not view.is_up(each)]
     if any(view.node(each).state != "revoked" for each in away):
         return ""
-    is_safe = set(away) <= set(volume.filling) or (len(away) == 1 and may_lose(volume, away[0]))
+    is_safe = not away or may_give_up(view, volume, away)
     word = "loss-" + hashlib.sha256(" ".join([volume.id, *away]).encode()).hexdigest()[:8]
     return "" if is_safe or view.accept_loss == word else word
 
@@ -183,13 +195,9 @@ def next_change(
     ]
     going = leaving(view, volume)
     if away:
-        return (
-            ("remove", away)
-            if (len(away) == 1 and away[0] in going and spares and may_lose(volume, away[0]))
-            else None
-        )
-    empty = tuple(each for each in going if each in view.report(each).overdue)
-    if empty:
+        is_due = len(away) == 1 and away[0] in going and spares
+        return ("remove", away) if is_due and may_give_up(view, volume, away) else None
+    if empty := emptied(view, volume):
         return ("remove", empty) if len(empty) == 1 and may_lose(volume, empty[0]) else None
     # A new copy that cannot finish would keep all servers from accepting writes.
     full = tuple(each for each in volume.servers if view.report(each).full)
@@ -198,7 +206,7 @@ def next_change(
     if spares and len(volume.servers) < COPIES:
         informed = [each for each in spares if all_mounts_follow(view, (*volume.servers, each))]
         return ("add", (informed[0],)) if informed else None
-    if volume.filling:
+    if volume.filling or volume.unhealed:
         return ("filled", volume.filling) if is_healed() else None
     has_successor = spares or (len(going) < len(volume.servers) and not applicants(view, volume))
     return ("remove", (going[-1],)) if going and has_successor and is_healed() else None

@@ -117,6 +117,7 @@ def read_local() -> Local | None:
         tuple(bricks),
         tuple(each for each in filling if each in bricks),
         fenced,
+        unhealed=info.get("user.unhealed") == "yes",
     )
     ids = tuple(pairs(folder / "bricks" / name).get("brick-id", "") for name in files)
     return Local(volume, bricks, info, ids)
@@ -314,6 +315,13 @@ def add(local: Local, address: str, brick: str) -> None:
     wait_until(heal, 5)
 
 
+def record_healed(volume: Volume) -> None:
+    if volume.unhealed:
+        set_options({"user.unhealed": "no"})
+    if volume.filling:
+        set_list("user.filling", [])
+
+
 def heal() -> bool:
     """Best effort: the healer also looks by itself, once a minute."""
     return succeeds("gluster", "--mode=script", "volume", "heal", NAME)
@@ -330,6 +338,8 @@ def remove(local: Local, addresses: tuple[str, ...], fence: list[str]) -> None:
     refuse those in `fence` until they have noticed."""
     if fence:
         set_list("auth.reject", [*local.volume.fenced, *fence])
+    if len(local.bricks) - len(addresses) == 2:
+        set_options({"user.unhealed": "yes"})
     bricks = [f"{each}:{local.bricks[each]}" for each in addresses]
     copies = str(len(local.bricks) - len(bricks))
     command("volume", "remove-brick", NAME, "replica", copies, *bricks, "force")

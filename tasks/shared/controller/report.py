@@ -143,7 +143,7 @@ def published(
     ):
         health = health_of(volume)
         # Nobody reads it: its change starts the pass that is due at the end of a copy.
-        if volume.filling or decide.leaving(view, volume):
+        if volume.filling or volume.unhealed or decide.leaving(view, volume):
             values["healed"] = health == gluster.Health(volume.servers, 0, 0)
     values |= protection.values(view, state, health)
     if units.is_outdated(view):

@@ -101,7 +101,10 @@ def actor_steps(view: View, local: gluster.Local) -> Iterator[Step]:
         rest = [each for each in volume.fenced if each not in about]
         yield f"admit {names} again", lambda: gluster.set_list("auth.reject", rest)
     elif kind == "filled":
-        yield f"record the whole copy on {names}", lambda: gluster.set_list("user.filling", [])
+        yield (
+            f"record the whole copy on {names or 'each server'}",
+            lambda: gluster.record_healed(volume),
+        )
     elif kind == "add":
         brick = view.report(about[0]).spare
         yield f"add a copy on {names}", lambda: gluster.add(local, about[0], brick)

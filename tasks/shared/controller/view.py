@@ -38,6 +38,8 @@ class Volume:
     fenced: tuple[str, ...] = ()
     # It has held more than empty homes.
     used: bool = False
+    # Three servers have become two, and the first may still lack what only the other two had.
+    unhealed: bool = False
 
 
 @dataclass(frozen=True)
@@ -139,9 +141,8 @@ def volume_of(value: object, own: str) -> Volume | None:
     )
     if type(value.get("version")) is not int or not servers:
         return None
-    return Volume(
-        value["id"], value["version"], servers, filling, fenced, used=value.get("used") is True
-    )
+    used, unhealed = (value.get(key) is True for key in ("used", "unhealed"))
+    return Volume(value["id"], value["version"], servers, filling, fenced, used, unhealed)
 
 
 def size_of(value: object) -> Size | None:

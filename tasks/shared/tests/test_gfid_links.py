@@ -1,8 +1,15 @@
 import os
+import tempfile
 import time
+from pathlib import Path
+from unittest.mock import patch
 from uuid import UUID
 
+from hypothesis import given
+from hypothesis import strategies as st
+
 from ..controller import gfid_links
+from ..controller.heal_queue import gfid_path
 from .views import A
 
 
@@ -42,3 +49,31 @@ def test_a_brick_is_scanned_once_after_each_start_when_its_files_are_old_enough(
         if thread := relinker._scans._thread:
             thread.join()
     assert scans == ["at 2", "at 9"]
+
+
+@given(st.lists(st.tuples(st.integers(0, 5), st.integers(1, 40)), max_size=30))
+def test_a_repair_starts_only_when_a_waiting_queue_has_had_no_new_low_for_a_minute(readings):
+    stall, now, busy = gfid_links.Stall(), 0, []
+    for pending, seconds in readings:
+        now += seconds
+        busy = [*busy, (pending, now)] if pending else []
+        assert stall.update(pending, now) == bool(busy and now - min(busy)[1] >= 60)
+
+
+@given(st.lists(st.sampled_from(["linked", "unlinked", "taken"]), max_size=6))
+def test_a_repair_only_adds_missing_links_and_replaces_no_file(kinds):
+    with tempfile.TemporaryDirectory() as brick, patch.object(gfid_links, "GFID", "user.gfid"):
+        pairs = [(Path(brick, str(n)), UUID(int=n)) for n in range(len(kinds))]
+        for kind, (file, gfid) in zip(kinds, pairs, strict=True):
+            file.write_text("own")
+            os.setxattr(file, "user.gfid", gfid.bytes)
+            (link := gfid_path(brick, str(gfid))).parent.mkdir(parents=True, exist_ok=True)
+            if kind == "linked":
+                os.link(file, link)
+            elif kind == "taken":
+                link.write_text("other")
+        Path(brick, ".glusterfs").mkdir(exist_ok=True)
+        assert gfid_links.restore(brick, time.time() + 1) == kinds.count("unlinked")
+        for kind, (file, gfid) in zip(kinds, pairs, strict=True):
+            texts = file.read_text(), gfid_path(brick, str(gfid)).read_text()
+            assert texts == ("own", "other" if kind == "taken" else "own")
