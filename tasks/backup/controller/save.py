@@ -54,16 +54,20 @@ def forget(repository: Repository, keep: dict[str, int]) -> None:
     repository.read("forget", f"--tag={TAG}", "--group-by=tags", "--keep-within=2d", *counts)
 
 
-def forget_leftovers(repository: Repository, earlier: list[Backup], keep: dict[str, int]) -> None:
+def leftovers(earlier: list[Backup], keep: dict[str, int]) -> list[str]:
     """Checkpoints, and old incomplete backups, which `forget` keeps until newer ones follow."""
     days = max(2, *(DAYS[name] * count for name, count in keep.items()))
     newest = max((each.time for each in earlier if each.complete), default=None)
-    if ids := [
+    return [
         each.id
         for each in earlier
         if each.is_checkpoint
         or (newest and not each.complete and (newest - each.time) / timedelta(days=1) > days)
-    ]:
+    ]
+
+
+def forget_leftovers(repository: Repository, earlier: list[Backup], keep: dict[str, int]) -> None:
+    if ids := leftovers(earlier, keep):
         repository.read("forget", *ids)
 
 
