@@ -4,12 +4,14 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import fc from 'fast-check'
 import { Replication } from '../../../agent/src/cluster/leader/replication.ts'
 import { MAX_SNAPSHOT_BYTES } from '../../../agent/src/cluster/leader/snapshots.ts'
 import { answerState, Standby } from '../../../agent/src/cluster/leader/standby.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import { systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { suite } from '../../harness.ts'
+import { seed } from '../../seed.ts'
 import { openRoom, type Room } from '../gate/gates.ts'
 
 const test = suite('cluster/leader/replication')
@@ -34,15 +36,22 @@ let logged: string[]
 
 const present = (): NodeId[] => nodes.filter((node) => !down.includes(node)).map(({ id }) => id)
 
-async function makeNode(place: number): Promise<Node> {
-  const { gate, member } = await room.gate(place, { judge: () => undefined })
-  const folder = join(top, String(place))
-  const standby = new Standby(folder, () => freeBytes)
+type Gate = Awaited<ReturnType<Room['gate']>>
+let gates: Gate[]
+
+async function openGate(place: number, at: number): Promise<Gate> {
+  const opened = await room.gate(place, { judge: () => undefined })
   answerState(
-    gate.calls,
-    () => standby,
+    opened.gate.calls,
+    () => nodes[at]?.standby,
     () => undefined,
   )
+  return opened
+}
+
+function makeNode({ gate, member }: Gate): Node {
+  const folder = join(mkdtempSync(join(top, 'node')), 'state')
+  const standby = new Standby(folder, () => freeBytes)
   const replication = new Replication({
     // No answer is ever too late, however busy the machine is.
     clock: { ...systemClock, after: () => () => undefined, wall: () => wallMs },
@@ -76,13 +85,19 @@ async function takeOver(node: Node): Promise<string | undefined> {
   return file && readFileSync(file, 'utf8')
 }
 
-test.before.each(async () => {
-  top = mkdtempSync(join(tmpdir(), 'replication-'))
+/** With empty disks, but for a first state from node0. */
+async function startOver(): Promise<void> {
   ;[down, revoked, term, freeBytes, logged] = [[], [], 0, 2 ** 40, []]
-  room = await openRoom(...PLACES)
-  nodes = (await Promise.all(PLACES.map(makeNode))) as typeof nodes
+  nodes = gates.map(makeNode) as typeof nodes
   assert.equal(await takeOver(nodes[0]), undefined)
   await save(nodes[0], 'one')
+}
+
+test.before.each(async () => {
+  top = mkdtempSync(join(tmpdir(), 'replication-'))
+  room = await openRoom(...PLACES)
+  gates = await Promise.all(PLACES.map(openGate))
+  await startOver()
 })
 
 test.after.each(async () => {
@@ -172,6 +187,52 @@ test('with all holders down the leader waits, until they are revoked', async () 
   await assert.rejects(takeOver(nodes[3]), /waiting for the state on node\d, node\d, node\d/)
   revoked = down
   assert.equal(await takeOver(nodes[3]), undefined)
+})
+
+/** The nodes that are up, the next leader first, and how often the state then changes. */
+type Period = [up: number[], changes: number]
+
+/** Two of the three voters are among them, or no leader would be elected. */
+const PERIOD: fc.Arbitrary<Period> = fc.tuple(
+  fc
+    .shuffledSubarray([0, 1, 2, 3, 4], { minLength: 2 })
+    .filter((up) => up.filter((at) => at >= 2).length >= 2),
+  fc.integer({ min: 0, max: 2 }),
+)
+
+async function liveThrough(periods: readonly Period[]): Promise<void> {
+  await startOver()
+  let [leader, state] = [nodes[0] as Node | undefined, 'one']
+  for (const [up, changes] of periods) {
+    down = nodes.filter((_, at) => !up.includes(at))
+    if (leader === undefined || down.includes(leader)) {
+      const next = nodes[up[0] ?? 0] as Node
+      const found = await takeOver(next).catch((error: Error) => error)
+      const hasCopy = ({ standby: { snapshots } }: Node): boolean =>
+        snapshots.newest !== undefined &&
+        readFileSync(snapshots.pathOf(snapshots.newest), 'utf8') === state
+      if (nodes.some((node) => !down.includes(node) && hasCopy(node))) assert.equal(found, state)
+      else assert.match(String(found), /waiting for the state on/)
+      leader = found instanceof Error ? undefined : next
+    }
+    await leader?.replication.replicate()
+    for (let count = 0; leader !== undefined && count < changes; count++) {
+      state += '+'
+      await save(leader, state)
+    }
+  }
+}
+
+test('in any history of deaths, a new leader starts from the last state or waits for it', () => {
+  // The standbys change while the state is idle, and later only a former standby has a copy.
+  const idle: Period[] = [
+    [[3, 2, 1], 0],
+    [[1, 4, 2, 0], 1],
+    [[4, 3], 0],
+  ]
+  const examples: [Period[]][] = [[idle]]
+  const history = fc.array(PERIOD, { minLength: 2, maxLength: 6 })
+  return fc.assert(fc.asyncProperty(history, liveThrough), { seed, examples, numRuns: 40 })
 })
 
 test.run()

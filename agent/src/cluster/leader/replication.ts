@@ -64,6 +64,8 @@ export class Replication implements ServiceState {
   /** By voter, the holders that it has recorded. */
   readonly #recorded = new Map<NodeId, string>()
   #holders: Holders | undefined
+  /** Whether a former holder may have the snapshot that `#holders` names. */
+  #isShared = false
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
   #failure = ''
@@ -304,11 +306,18 @@ export class Replication implements ServiceState {
     }
   }
 
-  /** The voters learn who holds the state whenever that changes, not at each snapshot. */
+  /**
+   * The voters learn who holds the state whenever that changes, not at each snapshot. They learn it
+   * again at the next one, or a former holder's copy would pass for the newest for ever.
+   */
   async #record({ term, sequence }: Snapshot, nodes: readonly NodeId[]): Promise<void> {
     const { self, standby, voters, present, clock } = this.#port
-    if (this.#holders?.nodes.join() !== nodes.join()) this.#holders = { term, sequence, nodes }
-    const holders = this.#holders
+    let holders = this.#holders
+    const isChanged = holders?.nodes.join() !== nodes.join()
+    if (!holders || isChanged || (this.#isShared && compare({ term, sequence }, holders) > 0)) {
+      holders = this.#holders = { term, sequence, nodes }
+      this.#isShared = isChanged
+    }
     const text = JSON.stringify(holders)
     standby.record(holders)
     const due = [...new Set([...voters(), ...nodes])].filter((id) => {
