@@ -28,6 +28,12 @@ interface Found extends OldHome {
   readonly mebibytes: number
 }
 
+interface Wanted {
+  readonly names: readonly string[]
+  readonly removed: RemovedUsers
+  readonly users: readonly { readonly uid: number }[]
+}
+
 type Visit = (member: MemberView, use: (shell: RootShell) => Promise<void>) => Promise<void>
 
 /** No names means all removed users. Returns 4 if a node is down. */
@@ -46,7 +52,11 @@ export async function purgeUsers(
   const visit: Visit = (member, use) => withMemberShell(member, { secret, flags }, context, use)
   const members = await askMembers(flags, context)
   const { removed } = new Uids(view, flags, context)
-  const found = await survey(members.filter(isPresent), visit, { names, removed, view })
+  const found = await survey(members.filter(isPresent), visit, {
+    names,
+    removed,
+    users: usersOf(view),
+  })
   const homes = found.filter(({ isInUse }) => !isInUse)
   const down = members.filter(({ state }) => state === 'dead')
   if (names.length === 0 || found.length + down.length > 0) show(found, down, context)
@@ -71,12 +81,13 @@ export async function purgeUsers(
   return exitCode
 }
 
-async function survey(
+/** A shared home is listed once, and is in use if its owner has an account on any node. */
+export async function survey(
   members: readonly MemberView[],
   visit: Visit,
-  { names, removed, view }: { names: readonly string[]; removed: RemovedUsers; view: ConfigView },
+  { names, removed, users }: Wanted,
 ): Promise<Found[]> {
-  const [found, users] = [new Map<string, Found>(), usersOf(view)]
+  const found = new Map<string, Found>()
   for (const member of members) {
     await visit(member, async (shell) => {
       for (const home of await findOldHomes(shell, ['/home', SHARED_HOMES], removed, users)) {
