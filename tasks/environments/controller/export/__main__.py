@@ -2,8 +2,8 @@
 
 import sys
 
-if sys.version_info < (3, 10):  # noqa: UP036
-    sys.exit("Python 3.10 or later is needed")
+if sys.version_info < (3, 11):
+    sys.exit("Python 3.11 or later is needed")
 
 from .main import main
 

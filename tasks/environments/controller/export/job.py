@@ -4,12 +4,15 @@ import re
 import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
+import tomllib
 from cluster_os.system import Refusal
 
 from ..common import without_credentials
 
 MAX_ERROR_LINES = 8
+Table = dict[str, Any]
 
 
 @dataclass
@@ -53,9 +56,24 @@ def read_settings(file: Path) -> str:
     return re.sub(r"(?m)^[ \t]*#.*", "", text)
 
 
-def has_table(toml: str, name: str) -> bool:
-    """Enough to choose the program that reads the file."""
-    return bool(re.search(rf"(?m)^[ \t]*(\[+[ \t]*)?{re.escape(name)}[ \t]*[.\]]", toml))
+def read_toml(file: Path) -> Table:
+    """Empty if there is no such file."""
+    try:
+        return tomllib.loads(file.read_text(encoding="utf-8-sig")) if file.is_file() else {}
+    except ValueError as error:
+        raise Refusal(f"{file.name} is not valid TOML: {error}", "correct that file") from error
+
+
+def value_at(table: Table, path: str) -> Any:
+    """By a dotted key; None if it is missing."""
+    value: Any = table
+    for key in path.split("."):
+        value = value.get(key) if isinstance(value, dict) else None
+    return value
+
+
+def has_table(table: Table, path: str) -> bool:
+    return value_at(table, path) is not None
 
 
 def run(argv: list[str | Path], name: str, hint: str) -> subprocess.CompletedProcess[str]:

@@ -15,12 +15,12 @@ from ..build import AUTHORITIES
 from ..common import PLATFORM
 from ..own_builder import build_variables
 from .installed import export_conda, export_venv
-from .job import Exported, Job, has_table, read_settings
+from .job import Exported, Job, has_table, read_toml
 from .pixi import export_pixi
 from .shadow import unshadowed
 from .uv import export_package, export_uv
 
-# tasks/tools/caches.py makes a folder here for each user, on the node's own disk.
+# tasks/tools/controller/caches.py makes a folder here for each user, on the node's own disk.
 LOCAL_CACHES = Path("/var/cache/cluster-os-users")
 # These would colour the programs' output, or replace their options.
 OVERRIDES = ["FORCE_COLOR", "CLICOLOR_FORCE", "TTY_COMPATIBLE", "PIXI_FROZEN", "PIXI_LOCKED"]
@@ -32,12 +32,12 @@ def export(job: Job) -> Exported:
     if path.is_dir():
         return export_venv(job) if (path / "pyvenv.cfg").exists() else export_conda(job)
     pyproject = path.with_name("pyproject.toml")
-    settings = read_settings(pyproject)
     if path.name.startswith("pixi.") and path.with_name("pixi.toml").is_file():
         return export_pixi(job, path.with_name("pixi.toml"))
     if path.name.endswith(".lock") and not pyproject.is_file():
         manifest = "pixi.toml" if path.name == "pixi.lock" else "pyproject.toml"
         raise Refusal(f"its {manifest} is missing", "put both files into one folder")
+    settings = read_toml(pyproject)
     is_pixi = any(has_table(settings, f"tool.pixi.{each}") for each in ("workspace", "project"))
     if path.name == "pixi.lock" or (is_pixi and path.name != "uv.lock"):
         return export_pixi(job, pyproject)
@@ -51,7 +51,7 @@ def export(job: Job) -> Exported:
     if has_table(settings, "dependency-groups"):
         return export_uv(job)
     raise Refusal(
-        "it has no [project] table, or is not UTF-8",
+        "it has no [project] table",
         "list the packages as dependencies under [project], or give a requirements.txt",
     )
 

@@ -9,24 +9,24 @@ from cluster_os.system import Refusal, log
 
 from . import pythons
 from .formats import PYPI, environment_yml
-from .job import Exported, Job, has_table, read_settings, run
+from .job import Exported, Job, has_table, read_settings, read_toml, run, value_at
 from .programs import find_program, install_program
 from .shadow import make_shadow, unshadowed
 
 HINT = "correct the project, so that uv lock succeeds in its folder"
 OPTIONS = ["--format=requirements.txt", "--no-header", "--no-annotate", "--color=never"]
 OPTIONS += ["--emit-index-url", "--emit-find-links", "--no-python-downloads", "--system-certs"]
-OWN_INDEX = re.compile(r"(?m)\bdefault\s*=\s*true|^\s*index-url\s*=")
 
 
 def export_uv(job: Job) -> Exported:
     job.allow_flags("--extra", "--dependency-group")
     uv = find_program("uv", job)
     project = make_shadow(job.path.parent, job.work)
-    settings = read_settings(project / "pyproject.toml")
+    manifest = project / "pyproject.toml"
+    settings = read_toml(manifest)
     # uv takes a file with only dependency groups as the root of a workspace.
     if not has_table(settings, "project") and not has_table(settings, "tool.uv.workspace"):
-        (project / "pyproject.toml").write_text(f"{settings}\n[tool.uv.workspace]\n")
+        manifest.write_text(f"{read_settings(manifest)}\n[tool.uv.workspace]\n")
     os.environ.setdefault("UV_CACHE_DIR", str(job.cache / "uv"))
     start: list[str | Path] = [uv, "--directory", project]
     root = Path(run([*start, "workspace", "dir", "--color=never"], "uv", HINT).stdout.rstrip("\n"))
@@ -53,14 +53,12 @@ def export_package(job: Job) -> Exported:
     """For setup.py and older Poetry, where only the build backend knows the dependencies."""
     job.allow_flags("--extra")
     folder = job.path.parent
-    files = ("pyproject.toml", "setup.cfg", "setup.py")
-    settings = "\n".join(read_settings(folder / name) for name in files)
-    if re.search(r"(?m)^package-mode\s*=\s*false", settings):
+    if value_at(read_toml(folder / "pyproject.toml"), "tool.poetry.package-mode") is False:
         raise Refusal(
             "only Poetry can read its dependencies",
             "add the file that this writes: poetry export -o requirements.txt",
         )
-    python = pythons.choose(pythons.required_by_backend(settings), pythons.pinned_in(folder))
+    python = pythons.choose(pythons.required_by_backend(folder), pythons.pinned_in(folder))
     job.notes.append(python_note(python))
     extras = f"[{','.join(job.extras)}]" if job.extras else ""
     return Exported(environment_yml(python, [f".{extras}"]), folder)
@@ -72,9 +70,11 @@ def python_note(python: pythons.Version) -> str:
 
 def choose_python(project: Path, root: Path, job: Job) -> tuple[pythons.Version, Path]:
     """The environment's Python, and an interpreter for uv, which would get one from GitHub."""
-    settings = [read_settings(each / "pyproject.toml") for each in dict.fromkeys([project, root])]
-    required = ",".join(filter(None, map(pythons.required_by, settings)))
-    of_lock = pythons.required_by(read_settings(root / "uv.lock"))
+    settings = [read_toml(each / "pyproject.toml") for each in dict.fromkeys([project, root])]
+    required = ",".join(
+        str(text) for each in settings if (text := value_at(each, "project.requires-python"))
+    )
+    of_lock = str(read_toml(root / "uv.lock").get("requires-python", ""))
     pinned = pythons.pinned_in(project, root)
     python = pythons.choose(required, pinned, of_lock)
     if not pinned:
@@ -93,8 +93,13 @@ def use_mirror(root: Path) -> str:
     """uv does not read pip's variables. Returns the mirror, unless uv has an index of its own."""
     if extra := os.environ.get("PIP_EXTRA_INDEX_URL"):
         os.environ.setdefault("UV_EXTRA_INDEX_URL", extra)
-    settings = read_settings(root / "pyproject.toml") + read_settings(root / "uv.toml")
-    has_own = OWN_INDEX.search(settings) or os.environ.keys() & {"UV_DEFAULT_INDEX", "UV_INDEX_URL"}
+    tables = [value_at(read_toml(root / "pyproject.toml"), "tool.uv"), read_toml(root / "uv.toml")]
+    indexes = [each for table in tables for each in value_at(table, "index") or []]
+    has_own = (
+        any(value_at(each, "index-url") for each in tables)
+        or any(value_at(each, "default") for each in indexes)
+        or os.environ.keys() & {"UV_DEFAULT_INDEX", "UV_INDEX_URL"}
+    )
     mirror = "" if has_own else os.environ.get("PIP_INDEX_URL", "")
     if mirror:
         os.environ["UV_DEFAULT_INDEX"] = mirror
