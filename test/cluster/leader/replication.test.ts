@@ -215,8 +215,9 @@ async function liveThrough(periods: readonly Period[]): Promise<void> {
       else assert.match(String(found), /waiting for the state on/)
       leader = found instanceof Error ? undefined : next
     }
-    await leader?.replication.replicate()
-    for (let count = 0; leader !== undefined && count < changes; count++) {
+    if (leader === undefined) continue
+    await leader.replication.replicate()
+    for (let count = 0; count < changes; count++) {
       state += '+'
       await save(leader, state)
     }
