@@ -32,27 +32,6 @@ interface Base {
   readonly hasManuals?: boolean
 }
 
-/** What the roles of the release 4e8a9fbb install. */
-const RELEASED_PACKAGES = [
-  'chrony',
-  'munge',
-  'slurmctld',
-  'slurmd',
-  'slurm-client',
-  'openmpi-bin',
-  'python3-mpi4py',
-  'glusterfs-server',
-  'lmod',
-  'python3-pip',
-  'squashfs-tools',
-  'busybox-static',
-  'containerd',
-  'containernetworking-plugins',
-  'etcd-client',
-  'etcd-server',
-  'runc',
-]
-
 /** What Ansible's integration targets would install, and a web server for them to ask. */
 const TARGET_PACKAGES = `python3-apt python3-debian python3-pip python3-venv python3-psutil
   python3-httpbin gunicorn openssl curl git gnupg acl cron faketime iptables locales e2fsprogs file
@@ -71,12 +50,6 @@ const BASES: Readonly<Record<string, Base>> = {
     components: 'main',
     packages: NODE_PACKAGES,
     hasManuals: true,
-  },
-  'debian13-released': {
-    distribution: 'debian',
-    suite: 'trixie',
-    components: 'main',
-    packages: RELEASED_PACKAGES,
   },
   'debian13-targets': {
     distribution: 'debian',
@@ -99,8 +72,6 @@ const BASES: Readonly<Record<string, Base>> = {
 export const DEFAULT_BASE = 'debian13'
 /** The base that is like the image: tooling/node-contents.ts names the differences. */
 export const SERVICES_BASE = 'debian13-services'
-/** The same as 4e8a9fbb had it: a role that was added later installs its packages itself. */
-export const RELEASED_BASE = 'debian13-released'
 
 const ANSWER_LIMIT_SECONDS = 10
 

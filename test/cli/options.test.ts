@@ -79,28 +79,18 @@ for (const [words, expected] of REFUSED) {
   })
 }
 
-/** Each fails at a later check, before it looks for a cluster. */
-const IGNORED: readonly (readonly [words: string, warning: string, error: RegExp])[] = [
-  ['disk add --wait', 'disk does not wait, so --wait has no effect', /takes a node/],
-  ['disk add --timeout 5m', 'disk does not wait, so --timeout has no effect', /takes a node/],
-  ['netboot start --wait', 'netboot does not wait, so --wait has no effect', /takes one image/],
-  ['upgrade --force --cancel', '--force has no effect without --system', /needs --system/],
-]
-
-for (const [words, warning, expected] of IGNORED) {
-  test(`a released flag without effect gives a warning: ${words}`, async () => {
-    const { stderr, error } = await callCli(words.split(' '))
-    assert.equal(stderr, `warning: ${warning}\n`)
-    assert.match(String(error), expected)
-  })
-}
+test('--force and --cancel of upgrade need --system', async () => {
+  for (const flag of ['--force', '--cancel']) {
+    assert.match(String((await callCli(['upgrade', flag])).error), RegExp(`${flag} needs --system`))
+  }
+})
 
 test('help promises to wait only for the commands that do', async () => {
   for (const name of ['backup', 'env', 'image']) {
     assert.match((await callCli([name, '--help'])).stdout, /--wait +wait until/)
   }
   for (const name of ['disk', 'kubeconfig', 'netboot']) {
-    assert.match((await callCli([name, '--help'])).stdout, /--wait +ignored/)
+    assert.doesNotMatch((await callCli([name, '--help'])).stdout, /--wait/)
   }
 })
 

@@ -120,11 +120,6 @@ test('nobody begins anything for a role that is paused', async () => {
   assert.match(stdout, /"reason":"paused"/)
 })
 
-test('a round that an older agent has prepared does nothing, and does not count as done', async () => {
-  const { exitCode, stdout } = await callWith('coordinate motd --prepared --check', { token })
-  assert.deepEqual([exitCode, stdout], [75, ''])
-})
-
 test('a coordinator that only looks tells it, also while its role is paused', async () => {
   const { exitCode, stdout } = await callWith('coordinate motd --check', {
     token,

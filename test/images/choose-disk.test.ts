@@ -140,7 +140,7 @@ test('netboot accepts a machine unforced only if the installer then asks nothing
     const disks = decide(pair)
       .slice(0, -1)
       .map((line) => line.replace(/^(.*)\|(.*)\|(.*)$/, '$1: $2 ($3)'))
-    const about = { fingerprint: '', key: '', address: '', mac: '', model: '' }
+    const about = { fingerprint: '', key: '', address: '', mac: '', model: '', server: '' }
     for (const named of [[], ['SN-A'], ['SN-A', 'SN-B']]) {
       const serials = named.filter((serial) => disks.join().includes(serial))
       const accepted = chosen([{ ...about, state: 'waiting', disks }], [], serials, false)

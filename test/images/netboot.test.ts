@@ -49,6 +49,7 @@ const machine = (disks: string | string[], state = 'waiting'): Machine => {
     address: '',
     mac: '',
     model: '',
+    server: '',
     disks: [disks].flat(),
   }
 }

@@ -1,29 +1,23 @@
-// Goal: a cluster runs 30 roles, but only once no node of an older release is left. Method: three
-// nodes without services, one of them on 1ce03684 at first, and roles that each write a file.
-import assert from 'node:assert/strict'
+// Goal: a cluster runs 30 roles. Method: three nodes without services, and roles that each write a
+// file.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensurePackage, installAgent } from '../../lab/agents.ts'
 import { awaitPings } from '../../lab/pings.ts'
-import { $ } from '../../tooling/command.ts'
 import { labSuite } from '../harness.ts'
 import { areLed, DEADLINE_MS, put, rolesOn } from './agents.ts'
 import { Desired } from './desired.ts'
 import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
-import { releasedCheckout } from './released.ts'
 import { until, untilThere } from './wait.ts'
 
 const test = labSuite('lab/many-roles', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 /** With the mesh they are 30. Their names have the full length. */
 const NAMES = Array.from({ length: 29 }, (_, at) => `role${at}-`.padEnd(32, 'x'))
-const APPLY = 'cluster-os config apply /root/many.yml'
 
 let lab: Started
-let deb: string
 let first: TestNode
 let second: TestNode
-let older: TestNode
 
 /** Gives the first node a bundle of the role. Returns its line in the configuration. */
 async function push({ operator }: Desired, name: string): Promise<string> {
@@ -42,24 +36,13 @@ async function untilApplied(nodes: readonly TestNode[]): Promise<void> {
   for (const name of NAMES) for (const node of nodes) await untilThere(node, `test -e /etc/${name}`)
 }
 
-async function assertRefused(): Promise<void> {
-  const { exitCode, stderr } = await first.sh(APPLY)
-  assert.notEqual(exitCode, 0)
-  assert.match(stderr, new RegExp(`at most 15 roles can be on until .*: ${older.name} `))
-}
-
 test.before(async () => {
-  deb = await ensurePackage()
-  const released = await releasedCheckout('1ce03684')
+  const deb = await ensurePackage()
   lab = await startNodes(3)
-  ;[first, second, older] = lab.nodes as [TestNode, TestNode, TestNode]
+  ;[first, second] = lab.nodes as [TestNode, TestNode]
   const desired = new Desired(lab)
   const seed = desired.operator.seed('nodes')
-  await Promise.all(
-    lab.nodes.map((node) =>
-      installAgent(node.container, node === older ? released.deb : deb, seed, true),
-    ),
-  )
+  await Promise.all(lab.nodes.map((node) => installAgent(node.container, deb, seed, true)))
   await awaitPings(lab.nodes, DEADLINE_MS)
   let document = 'roles:\n'
   for (const name of NAMES) document += await push(desired, name)
@@ -68,19 +51,8 @@ test.before(async () => {
 
 test.after(() => lab.remove())
 
-test('30 roles are refused while an older node is up', assertRefused)
-
-test('they are refused while it is down, even by an agent that has restarted since', async () => {
-  await older.read('systemctl stop cluster-os')
-  for (const node of [first, second]) await node.read('systemctl restart cluster-os')
-  await untilThere(first, 'cluster-os config show')
-  await assertRefused()
-})
-
-test('once it is upgraded, a cluster runs 30 roles', async () => {
-  await $`docker cp ${deb} ${older.container}:/root/new.deb`
-  await older.read('dpkg -i /root/new.deb && systemctl start cluster-os')
-  await untilThere(first, APPLY)
+test('a cluster runs 30 roles', async () => {
+  await untilThere(first, 'cluster-os config apply /root/many.yml')
   await untilApplied(lab.nodes)
   await untilThere(first, 'cluster-os status | grep -q ^healthy')
 })

@@ -1,4 +1,4 @@
-// Three nodes with all services and the user demo, made by the commands of 6eadeac7 or of a later
+// Three nodes with all services and the user demo, made by the commands of a release or of this
 // checkout. The environments are this checkout's, as from the stick.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,11 +1,10 @@
 // Earlier releases, built from this repository's history, and an operator who uses their commands.
 import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { type Lab, ROOT } from '../../lab/site.ts'
 import { cached, contentOf } from '../../tooling/cache.ts'
 import { $ } from '../../tooling/command.ts'
-import { ensureBuilderPrograms } from '../../tooling/pack.ts'
 import type { Ran, TestNode } from './nodes.ts'
 
 /** The commits of 1.1 and 1.0. */
@@ -36,20 +35,6 @@ export async function releasedCheckout(commit: string): Promise<Release> {
     version: string
   }
   return { folder, deb: join(folder, `dist/cluster-os_${version}_amd64.deb`) }
-}
-
-/** An environment that the release has built from one of its own files. Gives the packed file. */
-export async function packedBy({ folder }: Release, name: string, file: string): Promise<string> {
-  const inputs = [basename(folder), file, process.env['CONDA_CHANNEL_ALIAS'] ?? '']
-  const packed = await cached(`releases/${name}`, inputs, async (to) => {
-    await ensureBuilderPrograms()
-    // Its builder takes no locks, and may want another py-rattler: it gets a cache of its own.
-    const caches = join(folder, '.cache')
-    const words = ['env', 'build', name, join(folder, file), '--out', join(to, `${name}.env`)]
-    const env = { ...process.env, XDG_CACHE_HOME: caches }
-    await $({ env })`flock ${folder} ${commandOf(folder)} ${words}`
-  })
-  return join(packed, `${name}.env`)
 }
 
 /** The home of an operator, who runs the command of any checkout in it. */

@@ -3,7 +3,6 @@ import { providerOf } from '../cluster/services/providers.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
 import { ClusterError } from '../shared/errors.ts'
-import { warn } from '../shared/warnings.ts'
 import { SOCKET, WHOSE } from './common/cluster-options.ts'
 import { CONNECTION, INVENTORY, type Option, VAULT } from './common/options.ts'
 import { loadBundled } from './role-commands.ts'
@@ -153,10 +152,10 @@ async function upgrade(
   if (flags.system === true) {
     return (await loadBundled(providerOf('updates').role, 'upgrade')).command(words, flags, context)
   }
-  if (flags.force === true) warn('--force has no effect without --system')
-  if (flags.cancel === true) {
-    throw new ClusterError('USAGE', '--cancel needs --system', {
-      hint: 'an upgrade of Cluster-OS stops with Ctrl-C',
+  const stray = (['force', 'cancel'] as const).find((flag) => flags[flag] === true)
+  if (stray !== undefined) {
+    throw new ClusterError('USAGE', `--${stray} needs --system`, {
+      hint: 'an upgrade of Cluster-OS forces nothing, and stops with Ctrl-C',
     })
   }
   return (await import('./operate/upgrade.ts')).upgradeCommand(words, flags, context)

@@ -7,7 +7,6 @@ import type { CommandContext } from '../engine/api/context.ts'
 import { ClusterError } from '../shared/errors.ts'
 import { fileKind } from '../shared/sys/files.ts'
 import { runOnTerminal } from '../shared/sys/process.ts'
-import { warn } from '../shared/warnings.ts'
 import { SOCKET, WAITING, WHOSE } from './common/cluster-options.ts'
 import { installationFolder } from './common/installed-program.ts'
 import { actionOf, refuseStray } from './common/subcommands.ts'
@@ -30,9 +29,6 @@ interface Bundled {
 /** Help and completion must not hang with the agent. */
 const LOOKUP_MS = 3000
 
-/** Released commands have these flags although they do not wait. */
-const NOT_WAITING = WAITING.map(([flag]) => [flag, 'ignored; this command does not wait'] as const)
-
 /** Defined by the build, so that the bundle parses no role.yml when it starts. */
 declare const CLUSTER_OS_COMMANDS: RoleCommand[] | undefined
 
@@ -41,7 +37,7 @@ export async function builtInCommands(): Promise<RoleCommand[]> {
   const { readBuiltIn } = await import('../cluster/bundles/builtin.ts')
   return [...readBuiltIn(installationFolder())].flatMap(([role, installed]) =>
     (installed.role.service?.commands ?? []).map((spec) => {
-      const waiting = spec.waits === true ? WAITING : NOT_WAITING
+      const waiting = spec.waits === true ? WAITING : []
       const signing = spec.bundled === 'operator' ? [...waiting, ...WHOSE, SOCKET] : []
       return { ...spec, role, options: [...spec.options, ...signing] }
     }),
@@ -64,7 +60,7 @@ export const loadBundled = (role: string, name: string): Promise<Bundled> =>
   import(`../../../tasks/${role}/commands/${name}.ts`)
 
 export async function runRoleCommand(
-  { role, name, program, verbs, options, bundled, waits }: RoleCommand,
+  { role, name, program, verbs, options }: RoleCommand,
   { words, flags, argv }: Invocation,
   context: CommandContext,
 ): Promise<number> {
@@ -73,10 +69,6 @@ export async function runRoleCommand(
     const only = about.split(': ')[0]?.split(', ') ?? []
     const key = flag.replace(/^--| .*/g, '').replace(/-./g, (dash) => dash.slice(1).toUpperCase())
     if (only.every((verb) => verbs.includes(verb))) refuseStray(title, { [key]: only }, flags)
-  }
-  if (bundled === 'operator' && waits !== true) {
-    const typed = ['wait', 'timeout'].filter((key) => key in flags)
-    for (const key of typed) warn(`${name} does not wait, so --${key} has no effect`)
   }
   if (program === undefined) return (await loadBundled(role, name)).command(words, flags, context)
   const path = resolve(SHARED_FOLDER, 'tasks', role, program)

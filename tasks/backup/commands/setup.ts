@@ -230,8 +230,7 @@ export async function recover(
   const { services = [] } = await askOnce<Status>({ ask: 'status' }, flags, context)
   for (const { role } of services) await awaitConverged(waiting, context, 0, { role })
   context.signal.throwIfAborted()
-  // Nodes of earlier releases answer null.
-  const skipped = await ask<number | null>({ ask: 'load', target, at: id }, context)
+  const skipped = await ask<number>({ ask: 'load', target, at: id }, context)
   if (origin !== own) {
     const recovery = recoveryFile(flags, context)
     recovery.write(target)
@@ -240,7 +239,7 @@ export async function recover(
   await useTarget(target, flags, context)
   const code = await awaitConverged(waiting, context)
   context.write('the backup is restored; check the cluster with: cluster-os selftest --wait\n')
-  if (!skipped) return code
+  if (skipped === 0) return code
   throw new ClusterError('BACKUP', `${counted(skipped, 'file')} could not be restored`, {
     hint: 'see the lines above that start with "skipped"; the recovery need not be repeated',
   })

@@ -63,9 +63,7 @@ export async function command(
   }
   const view = await activeConfig(flags, context)
   const uids = new Uids(view, flags, context)
-  // A node of an earlier release would refuse the whole configuration for this key.
-  const withNumbers = view.olderNodes?.length === 0
-  const listed = listedRows({ file, groups: [name], uids, withNumbers }, view, flags, context)
+  const listed = listedRows({ file, groups: [name], uids, withNumbers: true }, view, flags, context)
   const teachers = teacherRows(name, flags.teachers ?? '', listed, uids, view)
   const students = listed.filter(
     (row) => !teachers.some(({ entry }) => entry.name === row.entry.name),
@@ -89,8 +87,6 @@ export async function command(
     ...edits.map(([label, { about }]) => [label, about]),
   ]
   context.write(`${table(lines.map((cells) => cells.map((each) => escapeLine(each))))}\n`)
-  if (!withNumbers)
-    context.writeError('student numbers are left out until every node is upgraded\n')
   const complete = async (withUsers: string): Promise<string> => {
     const edited = edits.reduce((text, [, { apply }]) => apply(text), withUsers)
     const document = withServicesNamed(edited, view)

@@ -17,8 +17,8 @@ export interface Machine {
   readonly mac: string
   readonly model: string
   readonly disks: readonly string[]
-  /** The address at which the node serves. An earlier release does not report it. */
-  readonly server?: string
+  /** The address at which the node serves. */
+  readonly server: string
 }
 
 /** The fingerprint is computed here, so the serving node cannot swap a key. */

@@ -28,7 +28,7 @@ interface Case {
   outdated?: string
   purged?: string
   wifi?: string
-  /** They run an earlier release. */
+  /** They run an earlier version of the role. */
   old?: string
   /** Their controllers have not reported yet. */
   silent?: string
@@ -84,7 +84,7 @@ function agent({ hasLease = true, file = join(mkdtempSync(`${folder}/`), 'server
 /** With what is due once `replace_after` has passed. */
 const CASES: readonly (readonly [string, Case, string])[] = [
   ['the first node that is up founds', { nodes: 'abc', down: 'a' }, 'found b'],
-  ['nobody founds beside an earlier release', { nodes: 'ab', old: 'b', down: 'b' }, ''],
+  ['nobody founds beside an earlier version', { nodes: 'ab', old: 'b', down: 'b' }, ''],
   ['nobody founds before all have reported', { nodes: 'ab', silent: 'b' }, ''],
   ['a wired node founds', { nodes: 'abc', wifi: 'a' }, 'found b'],
   ['a wired node joins first', { nodes: 'Abcd', set: 'a', wifi: 'b' }, 'join c'],

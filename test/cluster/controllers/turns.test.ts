@@ -78,7 +78,7 @@ test('a holder that is down keeps its turn under a new coordinator, until it is 
   assert.equal(room.holders(), 'c')
 })
 
-test('no turn starts while a member of an earlier release is up', () => {
+test('no turn starts until every member that is up has published it', () => {
   const room = new Room()
   assert.equal(room.holders(['a', 'b']), '')
   assert.equal(room.holders(), 'b')

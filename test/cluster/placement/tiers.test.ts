@@ -70,9 +70,8 @@ test('a wired, steady, large machine leads first', () => {
   assert.equal(candidates({ wifi: true }, { battery: true }, gib(1.9), gib(3.7), gib(7.6)), 'edcba')
 })
 
-test('the order stays among similar machines, and beside an earlier release', () => {
+test('the order stays among similar machines', () => {
   assert.equal(candidates(gib(7.1), gib(7.8), gib(15.5)), 'abc')
-  assert.equal(candidates({ wifi: true }, {}, { cpu: { cores: 2 } }), 'abc')
 })
 
 test('a laptop that leads or has the state stays ahead', () => {

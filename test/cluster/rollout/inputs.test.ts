@@ -37,7 +37,7 @@ test('other roles, and the settings of one that is off, leave the version alone'
   assert.equal(hubVersion('system: {state: off, vars: {a: 1}}'), hubVersion('tools: {}'))
 })
 
-test('without receipts, the version ignores earlier roles, as on agents of earlier releases', () => {
+test('without receipts, the version ignores earlier roles', () => {
   assert.equal(new Set(VARIANTS.map((each) => hubVersion(each, false))).size, 1)
 })
 
@@ -67,7 +67,7 @@ test('only the leader has cluster_os_is_leader, which nodes need not agree on', 
       groups: {},
       secrets: { of: () => ({ without: '', earlier: [] }) },
     } as unknown as LocalView
-    // Agents of earlier releases digest the shared data too, and must get the same result.
+    // All agents digest the shared data, and must get the same result.
     assert.equal('cluster_os_is_leader' in sharedData(work, view.placement), false)
     return localData(work, view).localData?.['cluster_os_is_leader']
   }

@@ -63,7 +63,7 @@ export class ServicesLab {
     await this.#complete()
   }
 
-  /** With `release`, the nodes run that release, and its own commands write all their state. */
+  /** With `release`, its command makes the keys and the seed, and the nodes run its package. */
   async create(names: string, prepare?: Prepare, release?: Release): Promise<void> {
     const services = servicesOf(names)
     // An earlier release has no `science`.

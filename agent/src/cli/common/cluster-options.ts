@@ -170,12 +170,7 @@ export const CLUSTER_OPTIONS = {
     ['-C, --check', 'dry run: change nothing'],
     SOCKET,
   ],
-  coordinate: [
-    ['-C, --check', 'dry run on all members'],
-    PRESSING,
-    ['--prepared', 'exit at once; only older agents pass it'],
-    SOCKET,
-  ],
+  coordinate: [['-C, --check', 'dry run on all members'], PRESSING, SOCKET],
   runs: FOLLOWING,
   logs: [['-D, --diff', 'show every event of every node, with the differences'], ...FOLLOWING],
   config: [

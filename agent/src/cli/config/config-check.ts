@@ -7,7 +7,6 @@ import type { AskFlags } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import {
-  countRolesOn,
   type Desired,
   type DesiredRole,
   OLD_MAX_ROLES,
@@ -18,10 +17,8 @@ import { withEntries } from '../../cluster/config/edit.ts'
 import { migrated } from '../../cluster/config/migration.ts'
 import { gidOf } from '../../cluster/config/users.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
-import { MAX_ROLES } from '../../cluster/protocol/election.ts'
 import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
-import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock, withLimit } from '../../shared/sys/clock.ts'
 import { askMembers } from '../node/members.ts'
@@ -41,9 +38,8 @@ export async function refuseLosses(
   for (const role of roles) refuseLowerFloor(role, view)
   const active = parseDesired(view.documents.at(-1)?.text ?? '', 'the active configuration')
   refuseUserChanges(wanted, active)
-  refuseGidChanges(wanted, active, view)
+  refuseGidChanges(wanted, active)
   refuseDisplaced(wanted, view)
-  refuseForOlderNodes(wanted, active, view)
   const before = runBy(active)
   const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
     bundle !== undefined && !isOff && !before.includes(bundle)
@@ -82,7 +78,7 @@ const groupsOf = ({ users = [] }: Desired): Set<string> =>
   new Set(users.flatMap(({ groups }) => groups))
 
 /** Files belong to a gid too, and the nodes keep a group as they have created it. */
-function refuseGidChanges(wanted: Desired, active: Desired, { olderNodes = [] }: ConfigView): void {
+function refuseGidChanges(wanted: Desired, active: Desired): void {
   const present = groupsOf(active)
   for (const name of [...groupsOf(wanted)].filter((each) => present.has(each))) {
     const [kept, gid] = [gidOf(name, active.gids), gidOf(name, wanted.gids)]
@@ -91,14 +87,6 @@ function refuseGidChanges(wanted: Desired, active: Desired, { olderNodes = [] }:
       hint: 'its files belong to that gid; for another, make a group of another name',
     })
   }
-  if (wanted.gids === undefined || olderNodes.length === 0) return
-  throw new ClusterError(
-    'DESIRED',
-    `gids needs a newer release on ${escapeLine(olderNodes.join(', '))}`,
-    {
-      hint: 'switch them on and run cluster-os upgrade, or remove them',
-    },
-  )
 }
 
 /**
@@ -129,18 +117,6 @@ function refuseDisplaced(wanted: Desired, view: ConfigView): void {
   if (entries.length === 0) return
   const message = `with more than ${OLD_MAX_ROLES} roles on, the document must name every service`
   throw new ClusterError('DESIRED', message, { hint: `add under roles: ${entries.join(', ')}` })
-}
-
-/** A cluster that is already above the old limit can still be changed, but gets no more roles. */
-function refuseForOlderNodes(wanted: Desired, active: Desired, view: ConfigView): void {
-  const { services = [], olderNodes = ['this node'] } = view
-  const count = (desired: Desired): number => countRolesOn(withServices(desired, services))
-  if (olderNodes.length === 0 || count(wanted) <= Math.max(OLD_MAX_ROLES, count(active))) return
-  const names = escapeLine(olderNodes.join(', '))
-  const message = `at most ${OLD_MAX_ROLES} roles can be on until every node is known to run a newer release: ${names}`
-  throw new ClusterError('DESIRED', message, {
-    hint: `switch them on and run cluster-os upgrade, or remove them; then ${MAX_ROLES} roles can be on`,
-  })
 }
 
 /** The bundles of the roles that are on in the active configuration. */

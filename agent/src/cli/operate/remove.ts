@@ -94,8 +94,7 @@ async function leave(
   flags: RemoveFlags,
   context: CommandContext,
 ): Promise<void> {
-  // The first release has no services, and no --drain.
-  const drain = flags.drain !== false && member.details?.cluster !== undefined ? ['--drain'] : []
+  const drain = flags.drain === false ? [] : ['--drain']
   const name = memberName(member)
   const say = (text: string): void => {
     const lines = text.split('\n').filter((line) => line !== '' && !line.includes('to rejoin'))

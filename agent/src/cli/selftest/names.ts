@@ -24,7 +24,7 @@ export async function names({ members, flags, context }: Subject): Promise<Outco
     }
     compare('here', await addressesOf(name))
     if (own.has(id)) compare('on itself', own.get(id))
-    // An earlier release. A broken link fails its own check.
+    // A broken link fails its own check.
     else if (!isSelf) silent.push(name)
   }
   await withEach(up, ASKED_AT_ONCE, check, () => false)

@@ -17,7 +17,6 @@ import { rolesView } from '../node/role-view.ts'
 import { roleHistoryFolder } from '../node/settings.ts'
 import { Directory } from '../placement/directory.ts'
 import { type Placement, place, selfIn } from '../placement/placement.ts'
-import { OlderNodes } from '../placement/role-limit.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import {
   type Capabilities,
@@ -58,7 +57,6 @@ export class Services {
   readonly #port: ServicesPort
   readonly #self: NodeId
   readonly #directory: Directory
-  readonly #older: OlderNodes
   readonly #leaders: Leaders
   readonly #controllers: Controllers
   readonly #removals: Removals
@@ -87,7 +85,6 @@ export class Services {
     const isAsleep = (id: NodeId): boolean => this.sleep.sleepers.isAsleep(id)
     const known = { sinceS, isRevoked, isAsleep, isLive: isLive(network.network.services) }
     this.#directory = new Directory({ clock, folder: settings.state, ...known })
-    this.#older = new OlderNodes(join(settings.state, 'newer-nodes.json'))
     const file = join(settings.state, 'progress.json')
     const onRun = (role: string): void => {
       this.#inputs.values.refresh(role)
@@ -357,12 +354,6 @@ export class Services {
     }
   }
 
-  /** Records each member's release, and returns the names of those with an older one. */
-  olderNodes(): readonly string[] {
-    const { members } = this.placement
-    return this.#older.update(members, this.#directory.nodes(members))
-  }
-
   #look(): void {
     this.#cancel = undefined
     const { clock, desired, elections, token, removalOf, onChange } = this.#port
@@ -381,7 +372,6 @@ export class Services {
     this.#placement = undefined
     const works = this.works()
     this.#directory.remember(this.placement.members)
-    this.olderNodes()
     for (const role of this.progress.roles()) {
       if (!this.#isOn(role) && removalOf(role) === undefined) this.progress.forget(role)
     }

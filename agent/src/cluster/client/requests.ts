@@ -43,7 +43,7 @@ export type Request =
   | WakeRequest
   | { readonly ask: 'status' | 'metrics' | 'events' | 'leave' | 'doctor' | 'reload' }
   | { readonly ask: 'roles' | 'config' }
-  /** `withAbsent`: also the members that gossip has forgotten. Earlier agents ignore it. */
+  /** `withAbsent`: also the members that gossip has forgotten. */
   | { readonly ask: 'members'; readonly withAbsent?: boolean }
   | { readonly ask: 'progress'; readonly role: string; readonly progress: Progress }
   | {

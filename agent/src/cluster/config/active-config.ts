@@ -59,8 +59,8 @@ export interface ConfigView {
   readonly documents: readonly StoredDocument[]
   /** The minimum bundle version of each role on this member. No configuration can lower it. */
   readonly floors: Readonly<Record<string, string>>
-  /** The members that may support only 15 roles. An agent that does so itself omits this. */
-  readonly olderNodes?: readonly string[]
+  /** Without it, the command of 1.1 refuses a sixteenth role and leaves out student numbers. */
+  readonly olderNodes?: readonly []
 }
 
 /**

@@ -34,7 +34,7 @@ export class Turns {
 
   /**
    * Returns the turn once every member that is up has published it, so that any later coordinator
-   * knows it. Members of releases without turns never do, so no turn starts while one is up.
+   * knows it.
    */
   update({ role, pausedUntilMs }: RoleWork, seen: Observed): Turn | undefined {
     const present = seen.members.filter(isPresent)

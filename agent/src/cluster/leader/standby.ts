@@ -100,9 +100,8 @@ export function answerState(
   })
   add('state-put', async ({ ask, lane }, standby) => {
     const snapshot = snapshotNamed(ask['snapshot'])
-    if (snapshot === undefined) throw malformed()
-    // Leaders of earlier releases send no size.
-    if (typeof ask['bytes'] === 'number') standby.requireSpace(ask['bytes'])
+    if (snapshot === undefined || typeof ask['bytes'] !== 'number') throw malformed()
+    standby.requireSpace(ask['bytes'])
     lane.begin({})
     await standby.snapshots.receive(snapshot, lane.iterator({ destroyOnReturn: false }))
     lane.write('stored')

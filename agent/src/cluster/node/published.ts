@@ -1,5 +1,5 @@
 // What a node publishes about its roles. It travels in the node's details, so it is signed and
-// every member can show it. Earlier releases neither send nor read it.
+// every member can show it.
 
 /** The node that leads a role's service, or is about to. */
 export interface LeaderClaim {

@@ -17,7 +17,7 @@ export interface KnownNode extends Selectable {
   readonly state: 'up' | 'down' | 'left' | 'revoked'
   /** It is down to save power. */
   readonly asleep?: true
-  /** An earlier release publishes none. */
+  /** Missing until its details have arrived. */
   readonly cpu?: { readonly architecture: string; readonly level?: number }
 }
 

@@ -1,5 +1,5 @@
 // How well each member suits a leader, a server or a voter. A vacancy goes to the lowest tier.
-import { isPresent, type MemberView } from '../node/member-view.ts'
+import type { MemberView } from '../node/member-view.ts'
 import type { Details } from '../node/parse-details.ts'
 
 const WIFI = 20
@@ -11,17 +11,10 @@ const BATTERY = 10
  */
 const MEMORY_BYTES = [2.5 * 2 ** 30, 6.5 * 2 ** 30]
 
-type Machine = Pick<MemberView, 'id' | 'state'> & { readonly details?: Details | undefined }
+type Machine = Pick<MemberView, 'id'> & { readonly details?: Details | undefined }
 
-const isEarlier = ({ details }: Machine): boolean =>
-  details !== undefined && details.cpu?.architecture === undefined
-
-/**
- * Returns the tier by node id. All tiers are 0 while a member of an earlier release is up, because
- * all nodes must choose the same next server.
- */
+/** Returns the tier by node id. */
 export function tiersOf(members: readonly Machine[]): (id: string) => number {
-  if (members.filter(isPresent).some(isEarlier)) return () => 0
   const tiers = new Map<string, number>(members.map((member) => [member.id, tierOf(member)]))
   return (id) => tiers.get(id) ?? 0
 }

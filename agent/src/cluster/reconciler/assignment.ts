@@ -55,7 +55,7 @@ export interface PlaybookView {
   readonly without?: string
 }
 
-/** What the agent derives from the role's receipt. Older agents omit these fields. */
+/** What the agent derives from the role's receipt. */
 export interface PlayStatus {
   readonly inputs?: Readonly<Record<string, string>>
   /** Why the play has to run here; empty if it need not. */
@@ -89,7 +89,7 @@ export interface RoleStatus {
   readonly newcomers?: readonly NodeId[]
 }
 
-/** The answer to the `work` request. It is flat because older daemons read it during an upgrade. */
+/** The answer to the `work` request. The previous release's daemons read it during an upgrade. */
 export type Work = RoleSpec & PlaybookView & RoleStatus & PlayStatus
 
 export const hasReceipts = ({ role, service }: RoleSpec): boolean =>

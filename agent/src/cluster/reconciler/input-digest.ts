@@ -12,8 +12,8 @@ import type { ApplyEvent } from './reports/member-report.ts'
 const THIS_NODE = 'this_node'
 
 /**
- * Left out of every digest. Members need not agree on the service addresses, and without both a
- * member of the first release comes to the same digest during an upgrade.
+ * Left out of every digest. Members need not agree on the service addresses. This list must stay
+ * as the previous release has it, as its members compute the same digest during an upgrade.
  */
 const UNCOMPARED = ['cluster_os_ipv4', 'cluster_os_service_addresses']
 

@@ -9,7 +9,7 @@ export function roundInputs(work: RoleWork, view: LocalView): unknown {
   const { role, service } = work
   const { members, leaders } = view.placement
   const seen = members.filter(isPresent).flatMap((each) => reportOf(each, role)?.inputs ?? [])
-  // The end of an upgrade starts a round: nodes of the first release recorded no progress.
+  // The end of an upgrade starts a round, as members with another package refuse theirs.
   if (isUpgrading(members)) seen.push('upgrading')
   if (service === undefined && view.desired.groups === undefined) return seen
   // A coordinator that is about to hand the role back to its leader begins no round.

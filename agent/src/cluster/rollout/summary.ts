@@ -21,7 +21,7 @@ export type ReasonCode =
 export interface NodeReason {
   readonly node: string
   readonly reason: string
-  /** Programs decide by this, never by `reason`. Notes and older agents have none. */
+  /** Programs decide by this, never by `reason`. Notes have none. */
   readonly code?: ReasonCode
 }
 
@@ -73,10 +73,6 @@ export function isTarget(
   const isListed = targets?.nodes.includes(briefOf(member.id))
   return isInGroup(member, work.group) && isListed === targets?.isInside
 }
-
-/** Members of earlier releases publish nothing, and are not counted. */
-const isReporting = (member: MemberView): boolean =>
-  isPresent(member) && (member.details === undefined || member.details.cluster !== undefined)
 
 type Outcome = readonly ['ready'] | readonly ['pending' | 'failed', ReasonCode, reason: string]
 
@@ -138,7 +134,7 @@ export function summarize(
   const isLed = service?.leader !== undefined
   const leader = placement.leaders.get(role)
   const hasLeader = !isLed || leader?.claim.isReady === true
-  const targets = members.filter((each) => isReporting(each) && isTarget(each, work, members))
+  const targets = members.filter((each) => isPresent(each) && isTarget(each, work, members))
   const program = members.find(({ isSelf }) => isSelf)?.agentDigest
   const own = targets.map((each): [string, Outcome] => {
     const report = reportOf(each, role)

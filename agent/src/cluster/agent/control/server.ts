@@ -28,14 +28,14 @@ export interface Status {
   readonly port: number
   readonly addresses: readonly string[]
   readonly roles: readonly RoleView[]
-  /** Each role's progress across the members. Agents of the first release omit it. */
+  /** Each role's progress across the members. */
   readonly services?: readonly ServiceStatus[]
   /** The active version of the configuration; 0 before the first. */
   readonly config?: number
   /** Local paths to which root keys were written. A root key must not stay on a member. */
   readonly rootKeyPlaces: readonly string[]
   readonly warnings: readonly string[]
-  /** Cluster-wide. Agents of earlier releases omit this and `lastGood`. */
+  /** Cluster-wide. */
   readonly risks?: readonly Risk[]
   readonly lastGood?: readonly LastGood[]
   /** Of the members on which a role limits memory. */

@@ -15,7 +15,6 @@ import { aliveMembers, isCutOff, type MemberView } from '../../node/member-view.
 import type { PeerCache } from '../../node/peer-cache.ts'
 import { nameOf, type RolesView, rolesView } from '../../node/role-view.ts'
 import { type AgentSettings, roleHistoryFolder } from '../../node/settings.ts'
-import { roleLimitWarnings } from '../../placement/role-limit.ts'
 import { addressKey } from '../../protocol/encoding/address.ts'
 import { nodeIdOf } from '../../protocol/encoding/node-id.ts'
 import type { Counters } from '../../reconciler/counters.ts'
@@ -55,7 +54,6 @@ export interface StatusSources {
   readonly desired: DesiredState
   readonly bundles: Pick<RoleBundles, 'floors' | 'warnings'>
   readonly services: {
-    olderNodes(): readonly string[]
     readonly counters: Counters
     readonly placement: { readonly groups: readonly string[] }
     members(): MemberView[]
@@ -139,8 +137,8 @@ export class Overview {
   }
 
   config(): ConfigView {
-    const { bundles, desired, services } = this.#parts
-    return { ...desired.view(), floors: bundles.floors, olderNodes: services.olderNodes() }
+    const { bundles, desired } = this.#parts
+    return { ...desired.view(), floors: bundles.floors, olderNodes: [] }
   }
 
   metrics(): string {
@@ -224,10 +222,7 @@ export class Overview {
       figuresFailure: figuresFailure(),
       gateFailure: gate.failure,
       configWarning: desired.warning,
-      versionWarnings: [
-        ...versionWarnings(gossip.memberTable.all()),
-        ...roleLimitWarnings(desired.effective.desired, this.members()),
-      ],
+      versionWarnings: versionWarnings(gossip.memberTable.all()),
       roleWarnings: [...bundles.warnings, ...failuresOf(roleHistoryFolder(own), names)],
     })
   }

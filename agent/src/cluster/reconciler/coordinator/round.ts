@@ -13,7 +13,6 @@ import { hostName } from '../../../shared/sys/env.ts'
 import { ask, askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn } from '../../client/gate-client.ts'
 import type { MemberView } from '../../node/member-view.ts'
-import { MAX_VISITS } from '../../node/overload.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
 import { hasReceipts } from '../assignment.ts'
 import { fromEverywhere } from '../input-digest.ts'
@@ -36,8 +35,6 @@ export interface CoordinateFlags extends RoleFlags {
   readonly check?: boolean
   /** Ignore the members' backoff. */
   readonly pressing?: boolean
-  /** From an older agent during an upgrade, before its election. There is no round then. */
-  readonly prepared?: boolean
 }
 
 /** How long the round's view of the cluster is cached. */
@@ -52,7 +49,6 @@ export async function coordinateCommand(
   if (role === undefined) {
     throw new ClusterError('USAGE', 'coordinate needs a role', { hint: 'see: cluster-os roles' })
   }
-  if (flags.prepared === true) return ERROR_CODES.FENCED
   const isCheck = flags.check === true
   const ignoreBackoff = flags.pressing === true
   let secret: RoleSecret | undefined
@@ -110,8 +106,7 @@ export async function coordinateCommand(
 
 interface DueAnswer {
   readonly nodes: readonly NodeId[]
-  /** Missing from an older agent during an upgrade. */
-  readonly maxVisits?: number
+  readonly maxVisits: number
 }
 
 /** Undefined where the round visits all members. */
@@ -131,7 +126,7 @@ function dueTaker(
       .filter((host) => answer.nodes.includes(nodeIn(inventory, host)))
       // A new leader's service waits for its own play.
       .toSorted((a, b) => Number(b === self) - Number(a === self))
-    return { due, maxVisits: answer.maxVisits ?? MAX_VISITS }
+    return { due, maxVisits: answer.maxVisits }
   }
 }
 

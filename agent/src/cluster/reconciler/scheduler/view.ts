@@ -45,7 +45,7 @@ export class SchedulerView {
     return this.#port.work().find((each) => each.role === role)
   }
 
-  /** False during an upgrade, because members of older releases never report that they are due. */
+  /** False during an upgrade, when members with different packages cannot compare their receipts. */
   usesReceipts(role: string): boolean {
     const work = this.work(role)
     return work !== undefined && hasReceipts(work) && !isUpgrading(this.members())
