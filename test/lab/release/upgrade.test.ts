@@ -1,5 +1,5 @@
-// The gate's stage `upgrade`: the last release creates a cluster with all services. It gets users'
-// data, and is upgraded to this checkout under a running job. The later stages use that cluster.
+// The gate's stage `upgrade`: a cluster of the last release, with all services, gets users' data, and
+// is upgraded to this checkout under a running job. The later stages use that cluster.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { ensurePackage, nodesWithout } from '../../../lab/agents.ts'
@@ -12,7 +12,7 @@ import { Turns } from '../history/turns.ts'
 import { askHub } from '../hub-login.ts'
 import { assertStartedOnce, release, submit, untilState } from '../jobs.ts'
 import { converge } from '../kubernetes.ts'
-import { releasedCheckout } from '../released.ts'
+import { LAST_RELEASE, releasedCheckout } from '../released.ts'
 import { untilLeasing } from '../shared.ts'
 import { contents, WRITE_ON, writeThesis } from '../upgraded.ts'
 import { until, untilThere } from '../wait.ts'
@@ -21,7 +21,9 @@ import { addReleaseDisk } from './disk.ts'
 const test = labSuite('lab/release/upgrade', { timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
 
-const LAST_RELEASE = '1ce03684'
+/** Its clusters began with users' ports open and without limits, and 1.1 has left them so. */
+const FOUNDED_BY = '6eadeac7'
+const USER_PORT = 8123
 
 let jobs: { finished: string; running: string; queued: string }
 let token: string
@@ -39,7 +41,17 @@ function startTimes(): Promise<string[]> {
   return Promise.all([lab.node.read(hub), ...lab.nodes.map((node) => node.read(`${units} | sort`))])
 }
 
-test.before(async () => lab.create('all', addReleaseDisk, await releasedCheckout(LAST_RELEASE)))
+const answersOnLan = (): Promise<boolean> =>
+  fetch(`http://${lab.node.ipv4}:${USER_PORT}`, { signal: AbortSignal.timeout(3000) }).then(
+    (response) => response.text().then(() => true),
+    () => false,
+  )
+
+test.before(async () => {
+  const { folder } = await releasedCheckout(FOUNDED_BY)
+  const { deb } = await releasedCheckout(LAST_RELEASE)
+  await lab.create('all', addReleaseDisk, { folder, deb })
+})
 test.after(async () => {
   await turns?.stop()
   await lab.cluster.started.remove()
@@ -56,6 +68,10 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
   await untilState(node, running, 'RUNNING')
   jobs = { finished, running, queued }
   await node.read('kubectl create configmap kept --from-literal=key=value')
+  await node.read(
+    `systemd-run -u user-port --uid demo python3 -m http.server -d /srv/none ${USER_PORT}`,
+  )
+  await until("a user's port answers on the LAN", answersOnLan)
   token = await askHub(node)
   before = await contents(lab.cluster)
   sizes = await node.read(SIZES)
@@ -75,6 +91,10 @@ test('selftest passes at once', async () => {
   await selftest(lab.node, '')
 })
 
+test('no service has restarted since upgrade said that the cluster is ready', async () => {
+  assert.deepEqual(await startTimes(), started)
+})
+
 test('the running job was not disturbed, and the queue, the history and the login are kept', async () => {
   await untilState(lab.node, jobs.running, 'RUNNING')
   await release(lab.nodes, 'upgraded')
@@ -84,7 +104,7 @@ test('the running job was not disturbed, and the queue, the history and the logi
   assert.equal(await askHub(lab.node, await askHub(lab.node)), 'demo')
 })
 
-test('the nodes cache folders once the job has ended, and no read was stale on the way', async () => {
+test('no read of a home was stale on the way', async () => {
   assert.ok(turns)
   await untilLeasing(lab.nodes)
   const { reads } = turns
@@ -94,19 +114,16 @@ test('the nodes cache folders once the job has ended, and no read was stale on t
   await lab.node.read('rm -r ~demo/turns-*')
 })
 
-test('no service has restarted since upgrade said that the cluster is ready', async () => {
-  assert.deepEqual(await startTimes(), started)
+test("a user's port no longer answers on the LAN", async () => {
+  await lab.node.read(`curl -so /dev/null http://127.0.0.1:${USER_PORT}`)
+  assert.equal(await answersOnLan(), false)
+  await lab.node.read('systemctl stop user-port')
 })
 
-test("SLURM's and Kubernetes' sizes stay until the operator accepts the new ones", async () => {
-  assert.equal(await lab.node.read(SIZES), sizes)
-  const offered = (await lab.node.read('cluster-os status')).matchAll(/cluster-os (config set .*)/g)
-  const commands = [...offered].map(([, words = '']) => words)
-  assert.match(commands.join(), /memory_budget true,.*slurm_private_tmp true,.*salloc_shell true$/)
-  for (const words of commands) await lab.operate(words)
-  await converge(lab.node)
+test('the idle nodes get the memory budget and a private /tmp for each job, with no command', async () => {
   const fresh = 'test $(sinfo -hN -p all -t idle -o %d | grep -cvx 0) = 3'
   await untilThere(lab.node, `${fresh} || ! sleep 1`)
+  await converge(lab.node)
   assert.ok(Number.parseInt(await lab.node.read(SIZES), 10) < Number.parseInt(sizes, 10))
   assert.equal(await lab.as('demo', 'srun -N3 ls -A /var/tmp'), '')
 })
