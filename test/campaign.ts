@@ -14,7 +14,14 @@ import { seed as chosenSeed } from './seed.ts'
 
 /** Suites of whole files. The other files with campaign tests are the suite `faults`. */
 const FILES_BY_SUITE: ReadonlyMap<string, readonly string[]> = new Map([
-  ['upgrade', ['test/lab/recover-release.test.ts', 'test/lab/upgrade.test.ts']],
+  [
+    'upgrade',
+    [
+      'test/lab/recover-release.test.ts',
+      'test/lab/upgrade-defaults.test.ts',
+      'test/lab/upgrade.test.ts',
+    ],
+  ],
   ['term', [TERM_FILE]],
 ])
 

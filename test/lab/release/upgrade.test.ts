@@ -12,6 +12,7 @@ import { Turns } from '../history/turns.ts'
 import { askHub } from '../hub-login.ts'
 import { assertStartedOnce, release, submit, untilState } from '../jobs.ts'
 import { converge } from '../kubernetes.ts'
+import { answering } from '../outsider.ts'
 import { LAST_RELEASE, releasedCheckout } from '../released.ts'
 import { untilLeasing } from '../shared.ts'
 import { contents, WRITE_ON, writeThesis } from '../upgraded.ts'
@@ -41,11 +42,8 @@ function startTimes(): Promise<string[]> {
   return Promise.all([lab.node.read(hub), ...lab.nodes.map((node) => node.read(`${units} | sort`))])
 }
 
-const answersOnLan = (): Promise<boolean> =>
-  fetch(`http://${lab.node.ipv4}:${USER_PORT}`, { signal: AbortSignal.timeout(3000) }).then(
-    (response) => response.text().then(() => true),
-    () => false,
-  )
+const answersOnLan = async (): Promise<boolean> =>
+  (await answering(lab.node, [['tcp', lab.node.ipv4, USER_PORT]])).length > 0
 
 test.before(async () => {
   const { folder } = await releasedCheckout(FOUNDED_BY)
