@@ -169,7 +169,7 @@ test('the summary counts members that are up and that the playbook is for', () =
     member('3', 'bad', web({ version: 'v1', state: 'failed', message: 'No space left' })),
     member('4', 'down', web(READY), { state: 'dead' }),
     member('5', 'outside'),
-    member('6', 'earlier', {}, { details: {} }),
+    member('6', 'without-roles', {}, { details: {} }),
   ]
   const { address: _, ...summary } = summarize(WEB, placed(members))
   assert.deepEqual(summary, {

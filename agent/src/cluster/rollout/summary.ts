@@ -74,6 +74,10 @@ export function isTarget(
   return isInGroup(member, work.group) && isListed === targets?.isInside
 }
 
+/** A member that runs no role publishes nothing, and is not counted. */
+const isReporting = (member: MemberView): boolean =>
+  isPresent(member) && (member.details === undefined || member.details.cluster !== undefined)
+
 type Outcome = readonly ['ready'] | readonly ['pending' | 'failed', ReasonCode, reason: string]
 
 const OTHER_PACKAGE: Outcome = ['pending', 'other-package', 'has another version of Cluster-OS']
@@ -134,7 +138,7 @@ export function summarize(
   const isLed = service?.leader !== undefined
   const leader = placement.leaders.get(role)
   const hasLeader = !isLed || leader?.claim.isReady === true
-  const targets = members.filter((each) => isPresent(each) && isTarget(each, work, members))
+  const targets = members.filter((each) => isReporting(each) && isTarget(each, work, members))
   const program = members.find(({ isSelf }) => isSelf)?.agentDigest
   const own = targets.map((each): [string, Outcome] => {
     const report = reportOf(each, role)
