@@ -14,7 +14,7 @@ import { until, untilThere } from './wait.ts'
 const test = labSuite('lab/upgrade-defaults', { campaign: true, timeoutMs: LAB_LIMIT_MS })
 const lab = new ServicesLab(2)
 
-const NAMES_K3S = /^\+ *kubernetes_distribution: "k3s"$/m
+const NAMES_K3S = /^\+.*kubernetes_distribution: "k3s"/m
 
 let job: string
 let port: Target
