@@ -188,7 +188,7 @@ export class Reconciler {
     return new RoundScheduler({
       ...port,
       self: port.network.gossip.record.body.nodeId,
-      members: () => this.services.members(),
+      members: () => this.services.cluster.members(),
       services: this.services,
       counters: this.services.counters,
       work: () => this.services.works(),

@@ -18,7 +18,7 @@ test('a date that is set after the start makes no agent older', () => {
     clock,
     gossip,
     sent,
-    services: { members: () => [], counters: new Counters() },
+    services: { cluster: { members: () => [] }, counters: new Counters() },
     trustStore: { statements: () => [] },
   } as unknown as StatusSources)
   nowMs += 20_000

@@ -72,7 +72,9 @@ export interface ControlPort {
       refresh(role: string): void
     }
     readonly work: { take(role: string, progress: Progress): void }
-    setTargets(role: string, version: string, nodes: readonly string[]): void
+    readonly publisher: {
+      setTargets(role: string, version: string, nodes: readonly string[]): void
+    }
     /** The removal playbook of a role that is switched off. */
     removal(role: string): Work | undefined
   }
@@ -217,7 +219,7 @@ async function answerRole(
       port.services.work.take(role, request.progress)
       return { taken: true }
     case 'targets':
-      port.services.setTargets(role, request.version, request.nodes)
+      port.services.publisher.setTargets(role, request.version, request.nodes)
       return { taken: true }
   }
 }

@@ -55,9 +55,11 @@ export interface StatusSources {
   readonly bundles: Pick<RoleBundles, 'floors' | 'warnings'>
   readonly services: {
     readonly counters: Counters
-    readonly placement: { readonly groups: readonly string[] }
-    members(): MemberView[]
-    absent(): MemberView[]
+    readonly cluster: {
+      readonly placement: { readonly groups: readonly string[] }
+      members(): MemberView[]
+      absent(): MemberView[]
+    }
     summaries(): ServiceStatus[]
   }
 }
@@ -118,8 +120,8 @@ export class Overview {
   /** `withAbsent`: also those that gossip has forgotten, as dead members. */
   members(withAbsent = false): MemberView[] {
     const { services } = this.#parts
-    const members = services.members()
-    const others = withAbsent ? services.absent() : []
+    const members = services.cluster.members()
+    const others = withAbsent ? services.cluster.absent() : []
     return [...members, ...others.filter(({ id }) => !members.some((each) => each.id === id))]
   }
 
@@ -131,8 +133,8 @@ export class Overview {
       const { pausedUntilMs = 0 } = desired.current?.desired.roles.get(role) ?? {}
       return pausedUntilMs > clock.wall() ? pausedUntilMs : undefined
     }
-    const view = rolesView(core, gossip, pauseOf, this.#parts.services.absent())
-    const { groups } = this.#parts.services.placement
+    const view = rolesView(core, gossip, pauseOf, this.#parts.services.cluster.absent())
+    const { groups } = this.#parts.services.cluster.placement
     return groups.length === 0 ? view : { ...view, groups }
   }
 
