@@ -2,11 +2,14 @@
 // that the first connection already checks them. They guard nothing but this lab.
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { $ } from '../tooling/command.ts'
 import { ensurePrograms } from '../tooling/programs.ts'
 import type { NodeDescription } from './node.ts'
 import type { Lab } from './site.ts'
+
+/** Below /etc. A weekly update would come in the middle of a test, and its reboot stops a container. */
+export const NO_UPDATES = 'apt/apt.conf.d/10lab-no-updates'
 
 /** The key pair that logs in as root and as ops on every node. */
 export async function ensureClientKey(lab: Lab): Promise<void> {
@@ -42,9 +45,12 @@ export async function giveIdentity(lab: Lab, name: string, container: string): P
     'ssh/ssh_host_ed25519_key',
     'ssh/ssh_host_ed25519_key.pub',
     'ssh/lab_keys',
+    NO_UPDATES,
   ]
   const paths = files.map((file) => `etc/${file}`)
   const folder = nodeFolder(lab, name)
+  mkdirSync(dirname(join(folder, 'etc', NO_UPDATES)), { recursive: true })
+  writeFileSync(join(folder, 'etc', NO_UPDATES), 'APT::Periodic::Enable "0";\n', { mode: 0o644 })
   await $`tar -C ${folder} --owner=0 --group=0 -c ${paths} | docker cp - ${container}:/`
 }
 

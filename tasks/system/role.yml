@@ -7,7 +7,7 @@ controller: run
 remove: remove.yml
 # chrony, which answers mesh addresses only.
 lan_ports: [123/udp]
-hooks: {sleep: hooks/sleep}
+hooks: {maintenance: hooks/maintenance, sleep: hooks/sleep}
 secrets:
   peers: {rotate: on-revoke}
 

@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from cluster_os.system import NOT_HERE, Failure, log, read_json, read_text, run, write_file
-from cluster_os.view import read_view
+from cluster_os.view import Values, read_view
 
 from . import operations
 from .api import Api
@@ -51,6 +51,8 @@ def backup(verb: str, folder: Path) -> int:
 
 def maintenance(step: str, scope: str) -> None:
     """The acting server taints a node in maintenance. In a shutdown, pods have nowhere to go."""
+    if step in ("spare", "idle"):
+        return refuse_if_used(step, scope)
     plan = stored_plan()
     if scope != "node" or step not in ("check", "finish") or not plan or not Member.load().cluster:
         return
@@ -63,21 +65,35 @@ def maintenance(step: str, scope: str) -> None:
         await_eviction(Api(serving[0].ipv4), view.me.name)
 
 
-def sleep() -> None:
-    """A DaemonSet's pods are on every node, and do not count."""
+def pods(is_here: bool) -> list[Values]:
+    """The metadata of those that have not ended, on this node or on all."""
     if not (plan := stored_plan()) or not Member.load().cluster:
-        return
+        return []
     view = read_view(ROLE)
     if not (serving := plan.serving(view)):
         raise Failure("no server says which pods are here")
-    here = f"spec.nodeName={view.me.name},status.phase!=Succeeded,status.phase!=Failed"
-    found = Api(serving[0].ipv4).call("GET", f"/api/v1/pods?fieldSelector={here}")["items"]
-    names = [
-        pod["name"]
-        for pod in (each["metadata"] for each in found)
-        if all(owner["kind"] != "DaemonSet" for owner in pod.get("ownerReferences", []))
-    ]
-    if names:
+    where = f"spec.nodeName={view.me.name}" if is_here else "spec.nodeName!="
+    query = f"/api/v1/pods?fieldSelector={where},status.phase!=Succeeded,status.phase!=Failed"
+    return [each["metadata"] for each in Api(serving[0].ipv4).call("GET", query)["items"]]
+
+
+def owners_of(pod: Values) -> set[str]:
+    return {owner["kind"] for owner in pod.get("ownerReferences", [])}
+
+
+def refuse_if_used(step: str, scope: str) -> None:
+    """An eviction ends the work of a pod without an owner, such as a notebook, and of a Job."""
+    found = [pod for pod in pods(step == "spare") if owners_of(pod) <= {"Job"}]
+    if step == "idle" and scope == "node":
+        # A notebook anywhere is reached through the hub, at the address of any node.
+        found = [pod for pod in found if pod["namespace"] == "jupyter"]
+    if found:
+        raise Failure(f"the pod {found[0]['name']} is running")
+
+
+def sleep() -> None:
+    """A DaemonSet's pods are on every node, and do not count."""
+    if names := [pod["name"] for pod in pods(is_here=True) if "DaemonSet" not in owners_of(pod)]:
         raise Failure(f"it has the pods {', '.join(names[:5])}")
 
 

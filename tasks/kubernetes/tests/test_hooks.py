@@ -28,3 +28,23 @@ def test_maintenance_of_a_keeps_the_majority(monkeypatch, servers, serving, held
     monkeypatch.setattr(hooks.Member, "load", lambda: SimpleNamespace(cluster="id"))
     with nullcontext() if is_allowed else pytest.raises(Failure, match="majority"):
         hooks.maintenance("check", "node")
+
+
+@pytest.mark.parametrize(
+    ("step", "scope", "namespace", "owner", "is_used"),
+    [
+        ("spare", "node", "jupyter", "", True),
+        ("spare", "node", "user-ada", "Job", True),
+        ("spare", "node", "jupyter", "ReplicaSet", False),
+        ("idle", "node", "jupyter", "", True),
+        ("idle", "node", "user-ada", "", False),
+        ("idle", "cluster", "user-ada", "", True),
+    ],
+)
+def test_an_update_waits_for_pods_that_cannot_move(
+    monkeypatch, step, scope, namespace, owner, is_used
+):
+    pod = {"name": "a", "namespace": namespace, "ownerReferences": [{"kind": owner}] * bool(owner)}
+    monkeypatch.setattr(hooks, "pods", lambda _: [pod])
+    with pytest.raises(Failure, match="the pod a") if is_used else nullcontext():
+        hooks.maintenance(step, scope)

@@ -46,7 +46,7 @@ interface NodeUpdate {
 const ROLE = 'system'
 const VARIABLE = 'system_update'
 const PATH = ['roles', ROLE, 'vars', VARIABLE]
-const BUSY = ['claimed', 'draining', 'installing', 'rebooting', 'starting']
+const BUSY = ['draining', 'installing', 'rebooting', 'starting']
 const POLL_MS = 2000
 const LIST_MS = 30 * 60_000
 
@@ -113,7 +113,13 @@ async function checkBundle([file, ...more]: readonly string[]): Promise<void> {
 }
 
 function lastRequest(text: string, { services = [] }: ConfigView): Request | undefined {
-  const role = withServices(parseDesired(text, 'the configuration'), services).roles.get(ROLE)
+  const { roles } = withServices(parseDesired(text, 'the configuration'), services)
+  if (roles.get('live')?.isOff === false) {
+    throw new ClusterError('DESIRED', 'a live cluster runs from memory, and takes no updates', {
+      hint: 'write the stick again from a newer image',
+    })
+  }
+  const role = roles.get(ROLE)
   if (role?.isOff === false && role.bundle === undefined) {
     return role.vars[VARIABLE] as Request | undefined
   }

@@ -138,6 +138,8 @@ def change(*argv: str) -> None:
 
 
 def install() -> None:
+    # After a power cut, the packages are still in apt's cache.
+    write_file(SETTINGS, read_text(SETTINGS))
     LOG.write_text("")
     # apt refuses to start after an interrupted dpkg. The upgrade may fix what still fails.
     with suppress(Failure):
@@ -168,6 +170,11 @@ def uses_replaced_files() -> bool:
         except OSError:
             continue
     return False
+
+
+def is_periodic() -> bool:
+    """False if apt's own switch forbids updates that nobody has asked for."""
+    return run("apt-config", "shell", "on", "APT::Periodic::Enable/b").strip() != "on='false'"
 
 
 def has_security_source() -> bool:

@@ -97,9 +97,10 @@ def keep_running_kernel() -> None:
     os.sync()
 
 
-def try_once(release: str) -> None:
+def try_once(release: str, is_timed: bool = True) -> None:
     if can_try():
-        write_file(ON_TRIAL, f"{release}\n", 0o644)
+        if is_timed:
+            write_file(ON_TRIAL, f"{release}\n", 0o644)
         run("grub-reboot", entry_of(release, read_text(MENU)))
 
 

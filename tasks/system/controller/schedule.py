@@ -2,16 +2,16 @@
 
 import re
 from dataclasses import dataclass
+from datetime import datetime, timedelta, tzinfo
 
 from cluster_os.system import Failure
+from cluster_os.times import local_zone
 from cluster_os.view import Node, Values, View
 
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 HOUR_S, DAY_S, WEEK_S = 3600, 86400, 7 * 86400
-# 5 January 1970.
-FIRST_MONDAY_S = 4 * DAY_S
-# In these phases a node is out of service, or about to be. Only earlier releases have "claimed".
-BUSY = ("claimed", "draining", "installing", "rebooting", "starting")
+# In these phases a node is out of service, or about to be.
+BUSY = ("draining", "installing", "rebooting", "starting")
 
 
 @dataclass(frozen=True)
@@ -25,28 +25,33 @@ class Run:
     bundle: str = ""
 
 
-def window_start(variables: Values, now: float) -> int | None:
-    """Of the weekly window, while it is open."""
-    text, hours = variables.get("system_window", ""), variables.get("system_window_hours", 6)
-    if text == "":
+def window_start(variables: Values, now: float, zone: tzinfo) -> int | None:
+    """Of the last weekly window, by the wall clock. None if the weekly update is off."""
+    text = variables["system_window"]
+    if text is False or text in ("", "off"):
         return None
     found = re.fullmatch(r"([a-z]{3})[a-z]* ([01]?\d|2[0-3]):([0-5]\d)", str(text).lower())
     if not found or found[1] not in DAYS:
-        raise Failure("system_window must be a day and a time in UTC, such as Sun 03:00", True)
+        raise Failure("system_window must be a day and a time, such as Sun 03:00, or off", True)
+    hours = variables["system_window_hours"]
     if type(hours) is not int or not 1 <= hours <= 72:
         raise Failure("system_window_hours must be a whole number from 1 to 72", True)
-    first = FIRST_MONDAY_S + DAYS.index(found[1]) * DAY_S
-    first += int(found[2]) * HOUR_S + int(found[3]) * 60
-    start = int(now) - (int(now) - first) % WEEK_S
-    return start if now - start < hours * HOUR_S else None
+    today = datetime.fromtimestamp(now, zone)
+    day = today - timedelta(days=(today.weekday() - DAYS.index(found[1])) % 7)
+    start = day.replace(hour=int(found[2]), minute=int(found[3]), second=0, microsecond=0, fold=0)
+    return int((start - timedelta(days=7 * (start.timestamp() > now))).timestamp())
 
 
-def due_run(variables: Values, now: float) -> Run | None:
-    """The operator's request lasts a week, for nodes that were off, or until a window opens."""
+def is_in_window(variables: Values, run: Run, now: float) -> bool:
+    return bool(now - run.at < variables["system_window_hours"] * HOUR_S)
+
+
+def due_run(variables: Values, now: float, zone: tzinfo | None = None) -> Run | None:
+    """A run lasts until the next one, for nodes that were off or busy, and at most a week."""
     accepts = variables.get("system_accept_outage") is True
-    start, request = window_start(variables, now), variables.get("system_update")
+    start = window_start(variables, now, zone or local_zone())
     runs = [Run(start, True, accepts)] if start else []
-    if request is not None:
+    if (request := variables.get("system_update")) is not None:
         if not isinstance(request, dict) or type(request.get("at")) is not int:
             raise Failure("system_update is not as `cluster-os upgrade --system` writes it", True)
         bundle = str(request.get("bundle", ""))
@@ -56,7 +61,15 @@ def due_run(variables: Values, now: float) -> Run | None:
             return next((run for run in runs if run.at > request["at"]), None)
         if now - request["at"] < WEEK_S:
             runs.append(Run(request["at"], False, accepts or request.get("force") is True, bundle))
-    return max(runs, key=lambda run: run.at, default=None)
+    # A room with a bundle has no archive, so a weekly run would bring its other nodes nothing.
+    return max(runs, key=lambda run: (bool(run.bundle), run.at), default=None)
+
+
+def is_due(due: Run, at: int, phase: str, now: float) -> bool:
+    """`at` and `phase`: of this node's last run, which a wrong clock may have put far ahead."""
+    if due.at > at or (due.is_weekly and at > now + DAY_S):
+        return True
+    return due.at == at and phase not in ("done", "failed")
 
 
 def others(view: View) -> list[Node]:
@@ -70,14 +83,20 @@ def number(node: Node, key: str) -> int:
 
 
 def obstacle(view: View, run: Run, is_held: bool) -> str:
-    """Why this node must not go out of service now. Empty if it only needs its turn."""
+    """Why no update of this node may start, whatever the order. Empty if there is no reason."""
     for node in others(view):
-        phase = node.values.get("phase")
-        # Only the operator's command goes past the failure of an earlier run.
-        if phase == "failed" and (number(node, "at") >= run.at or run.is_weekly):
+        phase, is_out = node.values.get("phase"), node.values.get("held") is True
+        # A later weekly run first repairs a half updated node. The operator's command goes past it.
+        is_unrepaired = run.is_weekly and is_out and not is_held
+        if phase == "failed" and (number(node, "at") >= run.at or is_unrepaired):
             return f"stopped, because the update of {node.name} has failed"
-        if phase in BUSY:
+        if phase in BUSY or is_unrepaired:
             return f"waiting for {node.name}" + ("" if node.is_up else ", which is down")
+    return ""
+
+
+def earlier_by_name(view: View, run: Run, is_held: bool) -> str:
+    """The node that goes before this one in the operator's run, if any."""
     for node in others(view):
         phase, at = node.values.get("phase"), number(node, "at")
         is_done = at >= run.at and phase in ("done", "idle")
@@ -86,5 +105,20 @@ def obstacle(view: View, run: Run, is_held: bool) -> str:
         # It may be downloading through this node.
         is_behind = at < run.at or phase == "checking"
         if node.is_up and (is_behind or is_earlier) and not is_done:
+            return f"waiting for {node.name}"
+    return ""
+
+
+def rank_of(is_held: bool, is_idle: bool, drained_in: int) -> int:
+    """A half updated node, then idle ones, then the one whose last vain drain is longest ago."""
+    return 1 if is_held else 2 if is_idle else 3 + drained_in
+
+
+def earlier_by_rank(view: View, rank: int) -> str:
+    """The same for a weekly run, in which a node that is in use holds up no other."""
+    for node in others(view):
+        phase, own = node.values.get("phase"), number(node, "rank")
+        is_earlier = phase == "waiting" and own > 0 and (own, node.name) < (rank, view.me.name)
+        if node.is_up and (is_earlier or phase == "checking"):
             return f"waiting for {node.name}"
     return ""

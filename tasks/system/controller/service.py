@@ -12,22 +12,28 @@ from cluster_os.system import Failure, succeeds
 from cluster_os.view import Values, View
 from cluster_os.wire import PeerListener
 
-from . import apt, clock, disks
+from . import apt, clock, disks, report, weekly
 from .proxy import PORT, Proxy
-from .record import Record
-from .schedule import DAY_S, HOUR_S, Run, due_run, number, others
-from .update import Update, has_fallen_back, needs_reboot
+from .record import STATE, Record
+from .schedule import DAY_S, HOUR_S, Run, is_due, number, others
+from .update import REBOOT_REQUIRED, Update, has_fallen_back, needs_reboot
 
-PUBLISHED = ("at", "phase", "note", "held", "reaches", "tried_in", "turn_request")
+PUBLISHED = ("at", "phase", "note", "held", "rank", "reaches", "tried_in", "turn_request")
+NOT_PERIODIC = "no weekly update, as APT::Periodic::Enable is 0"
 
 
 class System(Controller):
     view: View
 
     def __init__(self) -> None:
-        self.record = Record.load()
-        if self.record.phase == "failed" and has_fallen_back():
-            self.record.phase = "starting"
+        self.record = record = Record.load()
+        if record.phase == "failed" and has_fallen_back():
+            record.phase = "starting"
+        # Somebody has restarted the machine into a kernel's trial.
+        is_restarted = record.next_kernel and not REBOOT_REQUIRED.exists()
+        if is_restarted and record.phase not in ("installing", "failed"):
+            record.kernel, record.next_kernel = record.next_kernel, ""
+            record.phase, record.was_ready = "starting", False
         self.update = Update(self.record, lambda: self.view)
         self.worker: threading.Thread | None = None
         self.listener = PeerListener(self.listen)
@@ -35,6 +41,9 @@ class System(Controller):
         # A machine that has just started has other work.
         self.check_at = time.monotonic() + HOUR_S
         self.proxy = site_proxy.variables()
+        self.members: set[str] = set()
+        # The weekly run that was last tried, and when it may be tried again.
+        self.retry = (0, 0.0)
 
     def reconcile(self, view: View) -> None:
         """An update is not a reason to be unready: it waits until all roles are ready."""
@@ -44,24 +53,43 @@ class System(Controller):
             clock.keep(view)
         self.listener.ensure(view)
         disks.undo_killed_move()
-        self.due = due = due_run(view.vars, time.time())
+        weekly.note_start(bool(self.members and view.nodes.keys() - self.members))
+        self.members.update(view.nodes)
+        self.due = due = weekly.run_of(view)
         if self.worker and self.worker.is_alive():
             return
-        if record.phase in ("rebooting", "starting"):
+        is_cut_short = record.phase == "installing" and record.is_weekly
+        if record.phase in ("rebooting", "starting") or is_cut_short:
             self.start(lambda: self.update.carry_out(None))
-        elif due and is_due(due, record) and not view.paused:
-            wake_outdated(view, due)
+        elif due and not view.paused and self.may_start(due):
+            if due.at != record.at or not due.is_weekly:
+                wake_outdated(view, due)
             self.start(lambda: self.update.carry_out(due))
         elif record.phase == "installing":
             self.update.enter("failed", "the installation was interrupted")
         elif record.phase not in ("idle", "done", "failed"):
             self.start(lambda: self.update.end("idle", "the update was cancelled"))
+        elif weekly.is_live(view):
+            return
         elif self.proxy != (proxy := site_proxy.variables()):
             self.proxy = proxy
             self.start(self.check)
         elif time.monotonic() > self.check_at and abs(time.time() - record.checked) > DAY_S:
             self.check_at = time.monotonic() + 6 * HOUR_S
             self.start(self.check)
+
+    def may_start(self, due: Run) -> bool:
+        """A weekly run is tried once an hour until it is done."""
+        record, now = self.record, time.monotonic()
+        if not is_due(due, record.at, record.phase, time.time()):
+            return False
+        if not due.is_weekly:
+            return True
+        if weekly.is_settling() or (self.retry[0] == due.at and now < self.retry[1]):
+            return False
+        self.retry = (due.at, now + HOUR_S)
+        record.setback = "" if apt.is_periodic() else NOT_PERIODIC
+        return not record.setback
 
     def listen(self) -> None:
         Proxy((self.view.me.ipv4, PORT), lambda: self.view.secrets["peers"], apt.archive_hosts)
@@ -88,19 +116,17 @@ class System(Controller):
         self.record.save()
 
     def values(self, view: View) -> Values:
-        record, due = self.record, self.due
-        failure = {
-            "what": f"the system update of {view.me.name} has failed: {record.note}"[:240],
-            "fix": "after fixing the cause: cluster-os upgrade --system",
-        }
+        record, due, now = self.record, self.due, time.time()
+        # The playbook's first run has written it.
+        set_up = (STATE / "artifact-folder").stat().st_mtime
+        status = report.status_of(record, needs_reboot(record), now, set_up)
+        warnings = report.warnings_of(record, view.me.name, now) + disks.warnings(view.me.name)
         return {name: getattr(record, name) for name in PUBLISHED} | {
             "format": 1,
             # For the whole week, as a node that was off fetches it from the others.
             "background_artifacts": [due.bundle] if due and due.bundle else [],
-            "status": status_of(record, needs_reboot(record)),
-            "protection": {
-                "warnings": [failure] * (record.phase == "failed") + disks.warnings(view.me.name)
-            },
+            "status": "" if weekly.is_live(view) else status,
+            "protection": {"warnings": warnings},
         }
 
 
@@ -108,22 +134,3 @@ def wake_outdated(view: View, due: Run) -> None:
     """One that does not wake is reported by the agents."""
     if names := [n.name for n in others(view) if n.asleep and number(n, "at") < due.at]:
         succeeds("cluster-os", "wake", "--no-wait", *names)
-
-
-def is_due(due: Run, record: Record) -> bool:
-    if record.phase == "failed":
-        return due.at > record.at and not due.is_weekly
-    return due.at > record.at or (due.at == record.at and record.phase != "done")
-
-
-def status_of(record: Record, is_reboot_due: bool) -> str:
-    if record.phase not in ("idle", "done", "failed"):
-        return f"updating: {record.note}"
-    waiting = f"updates waiting: {record.count}, for security: {record.security}"
-    parts = [
-        waiting * (record.count > 0),
-        "a reboot is waiting" * is_reboot_due,
-        "apt has no source of security updates" * record.lacks_security,
-        f"updates are unknown: {record.check_error}" * bool(record.check_error),
-    ]
-    return "; ".join(filter(None, parts))

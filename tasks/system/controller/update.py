@@ -12,27 +12,43 @@ from pathlib import Path
 
 from cluster_os.controller import wake
 from cluster_os.system import Failure, log, read_text, run, succeeds
-from cluster_os.view import View
+from cluster_os.view import Node, View
 
-from . import apt, boot
+from . import apt, boot, logins, weekly
 from .proxy import proxy_url
 from .record import STATE, Record
-from .schedule import BUSY, Run, due_run, number, obstacle, others
+from .schedule import (
+    BUSY,
+    Run,
+    earlier_by_name,
+    earlier_by_rank,
+    number,
+    obstacle,
+    others,
+    rank_of,
+)
 
 # A boot removes it.
 BEFORE_REBOOT = Path("/run/cluster-os-system/rebooting")
-NO_TURN = "waiting for its turn, which needs a majority of the voters and all agents upgraded"
+REBOOT_REQUIRED = Path("/run/reboot-required")
+NO_TURN = "waiting for its turn, which needs a majority of the voters"
 # Less than the time limit of a kernel on trial.
 READY_S = 20 * 60
 POLL_S = 2
+# Asking whether the node is in use starts several programs.
+USE_POLL_S = 30
 
 
 class Cancelled(Exception):
-    """The run is no longer due: the window has closed, or the operator has cancelled it."""
+    """The run is no longer due: a newer one has begun, or the operator has cancelled it."""
+
+
+class InUse(Exception):
+    """Somebody needs the node, so the weekly update gives it back."""
 
 
 def needs_reboot(record: Record) -> bool:
-    return Path("/run/reboot-required").exists() or bool(new_kernel(record))
+    return REBOOT_REQUIRED.exists() or bool(new_kernel(record))
 
 
 def new_kernel(record: Record) -> str:
@@ -43,6 +59,12 @@ def has_fallen_back() -> bool:
     """Whether a kernel has had its trial, and the old one runs again."""
     tried = read_text(boot.ON_TRIAL).strip()
     return tried not in ("", boot.running()) and not BEFORE_REBOOT.exists()
+
+
+def may_yet_reach(node: Node, current: Run) -> bool:
+    """A weekly run begins at another time on each node, so it waits for none that has not begun."""
+    has_begun = not current.is_weekly or node.values.get("phase") == "checking"
+    return has_begun and number(node, "tried_in") < current.at
 
 
 def is_ready(limit_s: int) -> bool:
@@ -60,12 +82,13 @@ class Update:
         self.record.phase, self.record.note = phase, note
         if phase not in BUSY:
             self.record.turn_request = turn_request
+            logins.reopen()
         self.record.save()
         wake()
 
     def pause(self, current: Run, seconds: float = POLL_S) -> None:
         time.sleep(seconds)
-        if due_run(self.view().vars, time.time()) != current:
+        if weekly.run_of(self.view()) != current:
             raise Cancelled
 
     def carry_out(self, current: Run | None) -> None:
@@ -76,7 +99,10 @@ class Update:
         except Cancelled:
             self.end("idle", "the update was cancelled before it changed this node")
         except (Failure, OSError) as error:
-            self.end("failed", str(error))
+            # A weekly run that has changed nothing is tried again, and needs no operator.
+            is_retried = current is not None and current.is_weekly and not self.record.is_changed
+            self.record.setback = f"the last attempt has failed: {error}" * is_retried
+            self.end("idle" if is_retried else "failed", str(error))
 
     def end(self, phase: str, note: str) -> None:
         """A node that may be half updated stays out of service."""
@@ -95,14 +121,18 @@ class Update:
     def prepare(self, current: Run) -> bool:
         """Downloads, waits for its turn and drains the node. False if there is nothing to do."""
         record = self.record
-        record.at = current.at
+        record.at, record.is_weekly, record.setback = current.at, current.is_weekly, ""
+        record.rank = 0
         self.enter("checking", "looking for updates")
+        if current.is_weekly and not record.is_changed:
+            self.release()
         self.look(current)
+        self.choose_manner(current)
         is_due = (
             record.count
             or record.held
             or record.is_changed
-            or needs_reboot(record)
+            or (needs_reboot(record) and record.may_reboot)
             or apt.is_interrupted()
         )
         if not is_due:
@@ -110,19 +140,46 @@ class Update:
             return False
         self.enter("checking", f"downloading {record.count} packages")
         apt.download()
+        while not self.leave_service(current):
+            self.pause(current, USE_POLL_S)
+        record.is_changed = True
+        self.enter("installing", f"installing {record.count} packages")
+        return True
+
+    def choose_manner(self, current: Run) -> None:
+        is_small = current.is_weekly and weekly.is_small(self.view())
+        self.record.is_forced = current.accepts_outage or is_small
+        self.record.may_reboot = current.accepts_outage or not is_small
+
+    def leave_service(self, current: Run) -> bool:
+        """False if the node has gone back into service for its users."""
+        record = self.record
         self.await_turn(current)
         self.enter("draining", "waiting until the cluster is ready")
-        record.is_forced = current.accepts_outage
-        if not record.is_changed:
+        if current.is_weekly:
+            record.was_ready = True
+        elif not record.is_changed:
             record.was_ready = is_ready(60 if record.is_forced else READY_S)
             if not record.was_ready and not record.is_forced:
                 raise Failure("the services are not ready before the update: see cluster-os status")
         record.held = record.held or self.view().me.id not in self.view().maintenance
         self.enter("draining", "draining")
-        self.drain(current)
-        record.is_changed = True
-        self.enter("installing", f"installing {record.count} packages")
+        try:
+            self.drain(current)
+            if current.is_weekly:
+                logins.close()
+                self.yield_to_users(current, may_drain=False)
+        except InUse as reason:
+            record.drained_in, record.rank = current.at, 0
+            if not record.is_changed:
+                self.release()
+            self.enter("waiting", f"not now: {reason}")
+            return False
         return True
+
+    def yield_to_users(self, current: Run, may_drain: bool) -> None:
+        if reason := weekly.use_of(self.view(), self.record.is_forced).reason(may_drain):
+            raise InUse(reason)
 
     def look(self, current: Run | None) -> None:
         """Refreshes apt's lists, and counts the updates."""
@@ -134,11 +191,21 @@ class Update:
                 self.pause(current)
             apt.use_bundle(file)
         else:
-            self.reach_archive(current)
+            try:
+                self.reach_archive(current)
+            except Failure as error:
+                record.check_error = str(error)
+                raise
             record.lacks_security = not apt.has_security_source()
         found = apt.pending()
-        record.count, record.security, record.check_error = found.count, found.security, ""
-        record.checked = int(time.time())
+        record.checked, record.check_error = int(time.time()), ""
+        self.note_pending(found)
+
+    def note_pending(self, found: apt.Pending) -> None:
+        record, now = self.record, int(time.time())
+        record.count, record.security = found.count, found.security
+        record.found = (record.found or now) if found.count else 0
+        record.updated = record.updated if found.count else now
 
     def reach_archive(self, current: Run | None) -> None:
         record, tried = self.record, set()
@@ -158,7 +225,7 @@ class Update:
                     return apt.use_archive(proxy_url(node.ipv4, self.view().secrets["peers"]))
                 except Failure as error:
                     log(f"through {node.name}: {error}")
-            elif current and any(number(n, "tried_in") < current.at for n in up):
+            elif current and any(may_yet_reach(n, current) for n in up):
                 self.pause(current)
             else:
                 raise Failure(f"no node reaches the archive ({reason})")
@@ -167,12 +234,28 @@ class Update:
         """It requests a turn only while there is no obstacle, so it never blocks an earlier node."""
         while True:
             view, record = self.view(), self.record
-            why = obstacle(view, current, record.held)
+            why = obstacle(view, current, record.held) or (
+                self.weekly_obstacle(view, current)
+                if current.is_weekly
+                else earlier_by_name(view, current, record.held)
+            )
             if not why and view.turn and view.turn == record.turn_request:
                 return
             if (why or NO_TURN) != record.note:
                 self.enter("waiting", why or NO_TURN, "" if why else secrets.token_hex(8))
-            self.pause(current)
+            self.pause(current, USE_POLL_S if why and current.is_weekly else POLL_S)
+
+    def weekly_obstacle(self, view: View, current: Run) -> str:
+        """A node that a failure has left out of service cannot wait for a ready cluster."""
+        record = self.record
+        self.choose_manner(current)
+        why = "" if record.is_changed else weekly.unfitness(view, record.is_forced)
+        use = weekly.Use(why) if why else weekly.use_of(view, record.is_forced)
+        if why := use.reason(weekly.may_drain(view, current)):
+            record.rank = 0
+            return f"not now: {why}"
+        record.rank = rank_of(record.held, not use.delayed, record.drained_in)
+        return earlier_by_rank(view, record.rank)
 
     def await_services(self) -> None:
         """Roles that have failed while this node was away need time to recover."""
@@ -190,8 +273,8 @@ class Update:
             raise Failure("the services are not ready after the update: see cluster-os status")
 
     def drain(self, current: Run) -> None:
-        command = ["cluster-os", "maintenance", "--here", *["--force"] * current.accepts_outage]
-        pipe, lines = subprocess.PIPE, [""]
+        command = ["cluster-os", "maintenance", "--here", *["--force"] * self.record.is_forced]
+        pipe, lines, asked = subprocess.PIPE, [""], time.monotonic()
         with subprocess.Popen(
             command, stdout=pipe, stderr=subprocess.STDOUT, errors="replace", start_new_session=True
         ) as child:
@@ -201,9 +284,13 @@ class Update:
                 while child.poll() is None:
                     if (note := lines[-1].strip()) and note != self.record.note:
                         self.enter("draining", note)
+                    if current.is_weekly and time.monotonic() - asked > USE_POLL_S:
+                        self.yield_to_users(current, weekly.may_drain(self.view(), current))
+                        asked = time.monotonic()
                     self.pause(current, 1)
             except BaseException:
-                os.killpg(child.pid, signal.SIGINT)
+                with suppress(ProcessLookupError):
+                    os.killpg(child.pid, signal.SIGINT)
                 raise
             finally:
                 reader.join()
@@ -211,19 +298,37 @@ class Update:
             said = [line.strip() for line in lines if line.strip()][-3:]
             raise Failure(f"it cannot go out of service: {'; '.join(said)}")
 
-    def apply(self) -> None:
+    def install(self) -> bool:
+        """True if the node needs a reboot."""
         record = self.record
-        if record.phase == "installing":
-            if boot.ON_TRIAL.exists():
-                run("systemctl", "stop", "cluster-os-kernel-trial.timer")
-            boot.keep_running_kernel()
-            apt.install()
-            boot.install_loader()
-            record.count = record.security = 0
-            record.kernel = new_kernel(record)
-            is_reboot_due = needs_reboot(record) or apt.uses_replaced_files()
-            apt.clean(boot.running())
-            if is_reboot_due:
+        if boot.ON_TRIAL.exists():
+            run("systemctl", "stop", "cluster-os-kernel-trial.timer")
+        boot.keep_running_kernel()
+        apt.install()
+        boot.install_loader()
+        self.note_pending(apt.Pending())
+        record.kernel, record.next_kernel = new_kernel(record), ""
+        is_reboot_due = needs_reboot(record) or apt.uses_replaced_files()
+        apt.clean(boot.running())
+        return is_reboot_due
+
+    def postpone_reboot(self) -> None:
+        """The trial has no time limit, as that reboot could come in a lesson."""
+        record = self.record
+        REBOOT_REQUIRED.touch()
+        record.kernel, record.next_kernel = "", record.kernel
+        if record.next_kernel:
+            boot.try_once(record.next_kernel, is_timed=False)
+
+    def apply(self) -> None:
+        record, is_postponed = self.record, False
+        if record.is_weekly and record.is_changed:
+            logins.close()
+        if record.phase == "installing" and self.install():
+            # Root may have logged in meanwhile, or a lesson have come near.
+            if is_postponed := record.is_weekly and bool(not record.may_reboot or weekly.harm()):
+                self.postpone_reboot()
+            else:
                 BEFORE_REBOOT.touch()
                 self.enter("rebooting", "rebooting")
         if record.phase == "rebooting" and BEFORE_REBOOT.exists():
@@ -233,13 +338,15 @@ class Update:
         boot.accept()
         record.is_changed = False
         self.release()
+        logins.reopen()
         self.enter("starting", "waiting until all data is copied")
         run("cluster-os", "hook", "maintenance", "flush", "node", timeout=None)
         tried, record.kernel = record.kernel, ""
         if tried not in ("", boot.running()):
             record.bad_kernel = tried
             raise Failure(f"the kernel {tried} did not work, so it runs {boot.running()} again")
-        self.enter("done", "updated and ready")
+        is_left = record.is_weekly and (record.count or (is_postponed and record.may_reboot))
+        self.enter("idle" if is_left else "done", "updated and ready")
 
     def reboot(self) -> None:
         if self.record.kernel:

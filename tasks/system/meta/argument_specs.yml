@@ -11,20 +11,22 @@ argument_specs:
           takes: 'a name such as Europe/Berlin'
           strict: true
       system_window:
-        description: The start of the weekly update.
+        description: The start of the weekly update, in the nodes' time zone.
         type: str
+        default: Sun 03:00
         context:
           pattern: '(([Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii]|[Ss][Aa][Tt]|[Ss][Uu][Nn])[A-Za-z]* ([01]?[0-9]|2[0-3]):[0-5][0-9])?'
           format: weekly_time
-          takes: 'a day and a time in UTC, such as Sun 03:00'
+          also: ['off', false]
+          takes: 'off, or a day and a time such as Sun 03:00'
           strict: true
       system_window_hours:
-        description: After this time no node starts, and one that still waits for a job goes back into service.
+        description: For this long, a node with jobs takes no new ones, so that it can update. Later, only idle nodes update.
         type: int
         default: 6
         context: {unit: hours, min: 1, max: 72}
       system_accept_outage:
-        description: The weekly update acts as with `--force`.
+        description: The weekly update also reboots a node that the services cannot do without, when no job runs in the cluster.
         type: bool
         default: false
       system_chrony:

@@ -1,12 +1,16 @@
 from datetime import datetime, timezone
+from zoneinfo import ZoneInfo
 
 import pytest
 from cluster_os.system import Failure
 from cluster_os.view import Node, View
 
-from ..controller.record import Record
-from ..controller.schedule import Run, due_run, obstacle
-from ..controller.service import is_due, status_of
+from ..controller import schedule
+from ..controller.schedule import Run, earlier_by_name, earlier_by_rank, is_due, obstacle, rank_of
+
+
+def due_run(variables, now, zone=timezone.utc):
+    return schedule.due_run(WINDOW | variables, now, zone)
 
 
 def at(text):
@@ -14,25 +18,55 @@ def at(text):
 
 
 SUNDAY = at("2026-12-27 03:00")
-WINDOW = {"system_window": "Sunday 3:00"}
+WEEK = 7 * 86400
+WINDOW = {"system_window": "Sunday 3:00", "system_window_hours": 6}
+OFF = {"system_window": "off"}
+
+
+@pytest.mark.parametrize("later", [0, 6 * 3600, 3 * 86400, WEEK - 1])
+def test_a_weekly_run_is_due_until_the_next_so_a_room_that_was_off_catches_up(later):
+    for start in (SUNDAY, SUNDAY + 52 * WEEK):
+        assert due_run({}, start + later) == Run(start, True)
+    assert schedule.is_in_window(WINDOW, Run(SUNDAY), SUNDAY + later) == (later == 0)
 
 
 @pytest.mark.parametrize(
-    ("now", "is_open"), [(-1, False), (0, True), (6 * 3600 - 1, True), (6 * 3600, False)]
+    ("now", "start"),
+    [
+        ("2026-12-27 02:00", "2026-12-27 02:00"),
+        ("2027-03-28 00:59", "2027-03-21 02:00"),
+        ("2027-03-30 12:00", "2027-03-28 01:00"),
+    ],
 )
-def test_the_window_opens_weekly(now, is_open):
-    for start in (SUNDAY, SUNDAY + 52 * 7 * 86400):
-        assert due_run(WINDOW, start + now) == (Run(start, True) if is_open else None)
+def test_the_window_follows_the_wall_clock_of_the_zone(now, start):
+    assert due_run({}, at(now), ZoneInfo("Europe/Berlin")).at == at(start)
+
+
+@pytest.mark.parametrize("value", ["off", False, ""])
+def test_the_weekly_run_can_be_switched_off(value):
+    assert due_run({"system_window": value}, SUNDAY) is None
 
 
 def test_a_request_lasts_a_week_and_the_newer_run_wins():
     request = {"system_update": {"at": SUNDAY - 60, "force": True}}
-    assert due_run(request, SUNDAY + 86400) == Run(SUNDAY - 60, False, True)
-    assert due_run(request, SUNDAY + 7 * 86400) is None
-    assert due_run(request | WINDOW, SUNDAY + 1) == Run(SUNDAY, True)
+    assert due_run(request | OFF, SUNDAY + 86400) == Run(SUNDAY - 60, False, True)
+    assert due_run(request | OFF, SUNDAY + WEEK) is None
+    assert due_run(request, SUNDAY - 1) == Run(SUNDAY - 60, False, True)
+    assert due_run(request, SUNDAY + 1) == Run(SUNDAY, True)
 
 
-def test_cancelling_ends_the_open_window_and_not_the_next():
+def test_a_node_that_was_off_over_the_weekend_still_gets_the_bundle():
+    request = {"system_update": {"at": SUNDAY - 60, "bundle": "a" * 64}}
+    assert due_run(request, SUNDAY + 86400).bundle
+    assert due_run(request, SUNDAY + WEEK).is_weekly
+
+
+def test_a_run_from_a_wrong_clock_does_not_stop_the_weekly_ones():
+    assert is_due(Run(SUNDAY, True), SUNDAY + 500 * WEEK, "done", SUNDAY)
+    assert not is_due(Run(SUNDAY, True), SUNDAY + 60, "done", SUNDAY + 50)
+
+
+def test_cancelling_ends_this_weeks_run_and_not_the_next():
     variables = WINDOW | {"system_update": {"at": SUNDAY + 60, "cancel": True}}
     assert due_run(variables, SUNDAY + 120) is None
     assert due_run(variables, SUNDAY + 7 * 86400) == Run(SUNDAY + 7 * 86400, True)
@@ -53,14 +87,20 @@ def test_a_wrong_setting_is_named(variables):
         due_run(variables, SUNDAY)
 
 
-def node(name, phase, state="up", at=5, held=False):
-    return Node(name, name, "", state, {"format": 1, "phase": phase, "at": at, "held": held})
+def node(name, phase, state="up", at=5, held=False, rank=0):
+    values = {"format": 1, "phase": phase, "at": at, "held": held, "rank": rank}
+    return Node(name, name, "", state, values)
 
 
-def why(*others, run=Run(5), **options):  # noqa: B008
+def why(*others, run=Run(5), is_held=False, rank=2):  # noqa: B008
     me = node("b", "waiting")
     view = View(me, {each.id: each for each in (me, *others)})
-    return obstacle(view, run, **{"is_held": False} | options)
+    return obstacle(view, run, is_held) or (
+        earlier_by_rank(view, rank) if run.is_weekly else earlier_by_name(view, run, is_held)
+    )
+
+
+WEEKLY = Run(5, True)
 
 
 def test_nodes_go_in_order_and_one_that_is_off_is_passed():
@@ -76,25 +116,32 @@ def test_no_node_starts_while_another_downloads_or_is_out_of_service():
     assert why(node("a", "rebooting", "down", at=1)) == "waiting for a, which is down"
 
 
-def test_the_claim_of_an_earlier_release_is_respected():
-    assert why(node("c", "claimed")) == "waiting for c"
+def test_a_failure_stops_its_own_run_and_the_next_run_tries_again():
+    for run in (Run(5), WEEKLY):
+        assert why(node("c", "failed"), run=run).startswith("stopped")
+        assert why(node("c", "failed", "down", at=1), run=run) == ""
+    assert [is_due(run, 1, "failed", 9) for run in (Run(1), WEEKLY, Run(5))] == [False, True, True]
 
 
-def test_a_failure_stops_the_run_and_later_windows_but_not_the_operator():
-    assert why(node("c", "failed")).startswith("stopped")
-    earlier = node("c", "failed", "down", at=1)
-    assert why(earlier, run=Run(5, True)).startswith("stopped")
-    assert why(earlier) == ""
-    failed = Record(at=1, phase="failed")
-    assert [is_due(run, failed) for run in (Run(1), Run(5, True), Run(5))] == [False, False, True]
+def test_only_the_operator_goes_past_a_half_updated_node():
+    broken = node("c", "failed", "down", at=1, held=True)
+    assert why(broken, run=WEEKLY).startswith("stopped")
+    assert why(node("c", "waiting", held=True), run=WEEKLY) == "waiting for c"
+    assert why(broken) == ""
+
+
+def test_in_a_weekly_run_a_node_that_is_in_use_or_has_not_begun_holds_up_no_other():
+    assert why(node("a", "waiting"), node("c", "done", at=1), run=WEEKLY) == ""
+    assert why(node("a", "waiting", rank=2), run=WEEKLY) == "waiting for a"
+    assert why(node("c", "installing"), run=WEEKLY) == "waiting for c"
+
+
+def test_idle_nodes_go_first_and_one_that_drained_in_vain_goes_last():
+    idle, busy, tried = rank_of(False, True, 4), rank_of(False, False, 0), rank_of(False, False, 4)
+    assert why(node("c", "waiting", rank=idle), run=WEEKLY, rank=busy) == "waiting for c"
+    assert why(node("a", "waiting", rank=tried), run=WEEKLY, rank=busy) == ""
 
 
 def test_a_node_that_a_failure_left_out_of_service_goes_first():
     assert why(node("c", "waiting", held=True)) == "waiting for c"
     assert why(node("a", "waiting"), is_held=True) == ""
-
-
-def test_status_names_updates_and_a_reboot():
-    text = status_of(Record(count=3, security=1), True)
-    assert text == "updates waiting: 3, for security: 1; a reboot is waiting"
-    assert status_of(Record(), False) == ""

@@ -3,7 +3,7 @@ import os
 import pytest
 from cluster_os.view import Node, View
 
-from ..controller import record
+from ..controller import logins, record
 from ..controller.record import Record
 from ..controller.schedule import Run
 from ..controller.update import Update
@@ -12,12 +12,13 @@ from ..controller.update import Update
 @pytest.fixture(autouse=True)
 def machine(monkeypatch, tmp_path):
     monkeypatch.setattr(record, "FILE", tmp_path / "record.json")
+    monkeypatch.setattr(logins, "NOLOGIN", tmp_path / "nologin")
     monkeypatch.setattr(os, "kill", lambda *_: None)
 
 
 def test_a_node_starts_only_when_its_current_request_is_granted_and_nothing_is_in_the_way():
     # For each check: the other node's phase, and the check whose request the agent has granted.
-    steps = [("done", None), ("done", None), ("claimed", 0), ("done", 0), ("done", 0), ("done", 3)]
+    steps = [("done", None), ("done", None), ("draining", 0), ("done", 0), ("done", 0), ("done", 3)]
     requests = []
 
     def view():
@@ -27,7 +28,7 @@ def test_a_node_starts_only_when_its_current_request_is_granted_and_nothing_is_i
         return View(Node("b", "b", ""), {"a": other}, turn=turn)
 
     update = Update(Record(), view)
-    update.pause = lambda _: requests.append(update.record.turn_request)
+    update.pause = lambda *_: requests.append(update.record.turn_request)
     update.await_turn(Run(5))
     first, second = requests[0], requests[3]
     assert requests == [first, first, "", second, second]

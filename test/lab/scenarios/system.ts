@@ -1,19 +1,16 @@
 // `upgrade --system` on three nodes in use, with real packages from an archive that only
 // node2 reaches. A container that reboots stops, so the test starts it again, as firmware would.
 import assert from 'node:assert/strict'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { $ } from '../../../tooling/command.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { put } from '../agents.ts'
 import { untilHealthy } from '../health.ts'
 import { heldBy, release, submit, untilState } from '../jobs.ts'
-import type { TestNode } from '../nodes.ts'
+import { asFirmware, publish, SERVE, VERSION } from '../sample-package.ts'
 import { scenario } from '../scenario.ts'
 import { untilThere } from '../wait.ts'
 
 let lab: ServicesLab
 
-const VERSION = "dpkg-query -Wf '${Version} ${db:Status-Status}' sample"
 /** Each acknowledged line is in /root/written, and each failure in /root/failed. */
 const WRITER = `while sleep 0.3; do
   line=$(date +%s%N)
@@ -31,15 +28,6 @@ WantedBy=multi-user.target`
 
 const onAll = (script: string): Promise<string[]> =>
   Promise.all(lab.nodes.map((node) => node.read(script)))
-
-/** Builds /srv/archive/sample.deb, and the index of that folder. */
-function publish(node: TestNode, version: number, postinst: string): Promise<string> {
-  return node.read(`set -e; mkdir -p /srv/archive /srv/sample/DEBIAN; cd /srv/sample/DEBIAN
-    printf 'Package: sample\\nVersion: ${version}\\nArchitecture: all\\nMaintainer: lab\\nDescription: a test\\n' >control
-    printf '#!/bin/sh\\n${postinst}\\n' >postinst; chmod 755 postinst
-    cd /srv/archive; dpkg-deb -b /srv/sample sample.deb; dpkg-scanpackages . >Packages
-    tar -cf /root/updates.tar sample.deb`)
-}
 
 const test = scenario<ServicesLab>('system', async (given) => {
   lab = given
@@ -96,25 +84,9 @@ test('a package that fails stops the update at the first node, which stays out o
   assert.match(status, /node1: in maintenance/)
 })
 
-/** Starts nodes that have stopped, until `work` ends. Gives their names in that order. */
-async function asFirmware(work: Promise<unknown>): Promise<string[]> {
-  const rebooted: string[] = []
-  const ended = work.then(() => true)
-  while (!(await Promise.race([ended, sleep(1000, false)]))) {
-    const containers = lab.nodes.map(({ container }) => container)
-    const states = (await $`docker inspect -f ${'{{.State.Running}}'} ${containers}`).lines()
-    const [off, ...more] = lab.nodes.filter((_, at) => states[at] === 'false')
-    assert.deepEqual(more, [])
-    if (off === undefined) continue
-    rebooted.push(off.name)
-    await $`docker start ${off.container}`
-  }
-  return rebooted
-}
-
 test('run again, it reboots all nodes in turn, and no write and no job fails', async () => {
   await publish(lab.nodes[1], 4, 'touch /run/reboot-required')
-  await lab.nodes[1].read('systemd-run python3 -m http.server -b 127.0.0.1 -d /srv/archive 8099')
+  await lab.nodes[1].read(SERVE)
   for (const node of lab.nodes) {
     await put(node, Buffer.from(WRITER), '/root/writer')
     await put(node, Buffer.from(WRITER_UNIT), '/etc/systemd/system/writer.service')
@@ -124,7 +96,7 @@ test('run again, it reboots all nodes in turn, and no write and no job fails', a
     'until test -e ~/end; do sleep 1; test $((n += 1)) -lt 15 || break; done; echo $SLURM_ARRAY_TASK_ID >>~/jobs-$SLURM_ARRAY_TASK_ID'
   await submit(lab.node, task, '--array 1-100%2 --no-requeue')
   const updating = lab.fromOutside('upgrade', '--system')
-  assert.deepEqual(await asFirmware(updating), ['node1', 'node2', 'node3'])
+  assert.deepEqual(await asFirmware(lab.nodes, updating), ['node1', 'node2', 'node3'])
   assert.match(await updating, /every node is up to date/)
   assert.deepEqual(await onAll(VERSION), ['4 installed', '4 installed', '4 installed'])
   await onAll('systemctl stop writer')
