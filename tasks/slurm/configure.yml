@@ -13,6 +13,14 @@
 - name: Create the folder for the jobs' temporary files in slurm_tmp_disk
   file: {path: "{{ slurm_tmp }}", state: directory, owner: root, group: root, mode: '1733'}
 
+- name: Create the folders of the program behind the units
+  file: {path: "/usr/local/lib/cluster-os-slurm/{{ item }}", state: directory, mode: '0755'}
+  loop: ['', lib, lib/cluster_os, slurm, slurm/controller, slurm/controller/verbs]
+
+- name: Install its modules
+  copy: {src: "../{{ item }}", dest: "/usr/local/lib/cluster-os-slurm/{{ item }}", mode: '0755'}
+  loop: "{{ slurm_program_files }}"
+
 - name: Install the program behind the units
   copy: {src: cluster-os-slurm, dest: /usr/local/sbin/cluster-os-slurm, mode: '0755'}
 

@@ -7,6 +7,22 @@ slurm_address: >-
   {{ cluster_os_address if slurm_is_cluster else slurm_controller_address
      | default(hostvars[slurm_controller].ansible_host | default(slurm_controller)) }}
 
+# Below tasks/: what cluster-os-slurm needs on a host.
+slurm_program_files:
+  - lib/launch
+  - lib/cluster_os/__init__.py
+  - lib/cluster_os/launch.py
+  - lib/cluster_os/system.py
+  - slurm/controller/__init__.py
+  - slurm/controller/slurm.py
+  - slurm/controller/verbs/__init__.py
+  - slurm/controller/verbs/holds.py
+  - slurm/controller/verbs/leader.py
+  - slurm/controller/verbs/node.py
+  - slurm/controller/verbs/partitions.py
+  - slurm/controller/verbs/registration.py
+  - slurm/controller/verbs/__main__.py
+
 slurm_sleeps: "{{ slurm_is_cluster and role_settings.slurm_sleep_after | int > 0 }}"
 
 slurm_packages: >-

@@ -2,18 +2,14 @@
 a new leader needs the playbook on the other nodes."""
 
 import time
-from pathlib import Path
 
 from cluster_os import live
 from cluster_os.system import invocation, log, run, succeeds, write_file
 from cluster_os.view import Node, View
 
 from . import slurm
+from .slurm import ABSENT, RESIZING
 
-# Every node has it, as slurmctld's unit reads it when the node becomes the leader.
-ABSENT = Path("/etc/slurm/absent-nodes")
-# Exists while this node waits to be idle, to register with its new size.
-RESIZING = Path("/run/cluster-os-slurm.resizing")
 # `controller-sync` also trims the job history.
 REPEAT_S = 900
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from cluster_os.system import Failure, log, read_text, run, write_file
 
 from . import slurm
-from .slurm import SPOOL, NodeState
+from .slurm import DRAINED, SPOOL, NodeState
 
 # The reasons that SLURM 24.11 gives by itself. Any other is an operator's.
 BY_SLURM = re.compile(
@@ -22,8 +22,6 @@ BY_SLURM = re.compile(
 # Before the first return and each further one within WINDOW_S. After the last, it takes an operator.
 DELAYS_S = (20, 60, 300, 900)
 WINDOW_S = 6 * 3600
-# An operator's reason. SLURM overwrites it with its own, and loses it when the node registers again.
-DRAINED = Path("/var/lib/slurm/drained-v1")
 MIN_SPOOL_BYTES = 16 * 2**20
 SIGKILL_BIT = 1 << 8
 

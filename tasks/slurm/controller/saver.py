@@ -10,13 +10,12 @@ import re
 import threading
 import time
 from contextlib import suppress
-from pathlib import Path
 
 from cluster_os.system import Failure, run
 
 from . import slurm
+from .slurm import JOB_STATE
 
-JOB_STATE = Path("/var/lib/slurm/slurmctld/job_state")
 # With SLURM's 5 s between saves of the queue, and 2 s for the copy, this is within the 10 s of
 # docs/operate/slurm.md.
 BUSY_S = 1

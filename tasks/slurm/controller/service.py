@@ -13,27 +13,22 @@ from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
 
 from . import cpus, ends, fill_guard, job_processes, leftovers, slurm, watch
-from .members import RESIZING, AbsentNodes, Registration
+from .members import AbsentNodes, Registration
 from .private_tmp import keep_common_tmp
 from .recovery import BY_SLURM, Recovery, resume_command
 from .rooms import Rooms
 from .saver import Saver
-from .slurm import NodeState
+from .slurm import ASLEEP, OWN, RESIZING, SHUTDOWN, SYNCED, NodeState
 
 ETC = Path("/etc/slurm")
 UNITS = ("munge", "slurmd")
-# From a node's sleep until it has caught up, and until slurmd has started again.
-ASLEEP, SLEPT = Path("/var/lib/cluster-os/state/asleep"), Path("/var/lib/slurm/slept")
-# slurmd has been registered since this boot.
-SYNCED = Path("/run/cluster-os-slurm.synced")
-# A shutdown closes the partitions, and has a warning of its own.
-SHUTDOWN = Path("/run/cluster-os-slurm.shutdown")
+# From a node's sleep until slurmd has started again.
+SLEPT = Path("/var/lib/slurm/slept")
 POLL_S = 10
 # slurmd registers only when it starts, and gets this long for it.
 REGISTER_S = 30
 UNCHANGED_MAX_S, RECHECK_S = 900, 50
 # The reasons of cluster-os-slurm, and what helps with each. `status` shows the others by itself.
-OWN = "cluster-os: "
 HOLDS = {
     "shutdown": ("a shutdown has begun", "to call it off: cluster-os shutdown --cancel"),
     "left": ("it is being emptied to leave", f"to keep it: {resume_command('NODE')}"),

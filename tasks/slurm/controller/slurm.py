@@ -11,6 +11,21 @@ from cluster_os.system import invocation, run
 SCRIPT = Path(__file__).resolve().parent.parent / "cluster-os-slurm"
 SLEEP_SCRIPT = SCRIPT.with_name("cluster-os-slurm-sleep")
 SPOOL = Path("/var/lib/slurm/slurmd")
+JOB_STATE = Path("/var/lib/slurm/slurmctld/job_state")
+# Every node has it, as slurmctld's unit reads it when the node becomes the leader.
+ABSENT = Path("/etc/slurm/absent-nodes")
+# From a node's sleep until it has caught up.
+ASLEEP = Path("/var/lib/cluster-os/state/asleep")
+# An operator's reason. SLURM overwrites it with its own, and loses it when the node registers again.
+DRAINED = Path("/var/lib/slurm/drained-v1")
+# Exists while this node waits to be idle, to register with its new size.
+RESIZING = Path("/run/cluster-os-slurm.resizing")
+# The hold of `cluster-os shutdown`, which closes the partitions. A boot ends it.
+SHUTDOWN = Path("/run/cluster-os-slurm.shutdown")
+# slurmd has been registered since this boot.
+SYNCED = Path("/run/cluster-os-slurm.synced")
+# Starts the reason of a node that this role has drained.
+OWN = "cluster-os: "
 TIMEOUT_S = 15
 # A node in one of these states has a reason, and stays out until it is resumed.
 TAKEN_OUT = {"DRAIN", "DOWN", "FAIL"}
@@ -79,6 +94,14 @@ def update_node(name: str, state: str, reason: str = "") -> None:
 def has_jobs() -> bool:
     """On this node. Each step has a socket NODE_JOB.STEP."""
     return any(SPOOL.glob("*_[0-9]*.[0-9]*"))
+
+
+def has_controller() -> bool:
+    """True also while the unit waits for `controller-sync`."""
+    return run("systemctl", "show", "-P", "SubState", "slurmctld").strip() in (
+        "running",
+        "start-post",
+    )
 
 
 def is_leader() -> bool:
