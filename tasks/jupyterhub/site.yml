@@ -1,6 +1,6 @@
 # JupyterHub in Kubernetes, with notebooks in pods and in SLURM jobs: docs/operate/kubernetes.md.
-# Every node gets the hub's environment and its gate, as the hub may run on any. The controller,
-# deploy.py, deploys it. Variables: vars.yml.
+# Every node gets the hub's environment and its gate, as the hub may run on any. The controller
+# deploys it. Variables: vars.yml.
 - name: JupyterHub
   hosts: all
   become: true

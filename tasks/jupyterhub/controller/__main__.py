@@ -4,7 +4,8 @@ import sys
 
 from cluster_os.system import Failure
 
-from .deploy import Hub, remove
+from .deploy import remove
+from .service import Hub
 
 try:
     if sys.argv[1:] == ["remove"]:

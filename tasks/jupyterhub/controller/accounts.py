@@ -12,6 +12,8 @@ USERS = SETTINGS.with_name("users-v1.json")
 # The pod mounts this folder.
 ACCOUNTS = SETTINGS.with_name("accounts")
 LAST_DAYS = ACCOUNTS / "last-days-v1.json"
+# From the gate, for the controller: why the hub's database is not being saved.
+UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 
 
 def read_settings() -> Values:

@@ -11,17 +11,15 @@ import socket
 import subprocess
 import sys
 import time
-from pathlib import Path
 from typing import Any
 
 from cluster_os import wire
 from cluster_os.system import Failure, Refusal, run, write_file
 
 from . import gate_class, gate_course, gate_jobs, gate_keys, gate_lessons, gate_reports
+from .accounts import UNSAVED
 from .gate_users import account_of, as_user, ask_users, groups_of, last_day_of, settings
 
-# For the controller: why the hub's database is not being saved.
-UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 HUB_UID = 60900
 MAX_REQUEST = 2**18
 

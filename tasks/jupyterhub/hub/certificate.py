@@ -8,7 +8,7 @@ AUTHORITY = Path("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt")
 
 
 def is_issued_by_cluster() -> bool:
-    """deploy.py leaves the names empty for a site's own certificate."""
+    """The controller leaves the names empty for a site's own certificate."""
     return Path("/secret/names").read_text() != ""
 
 

@@ -24,7 +24,7 @@ def node_file(name: str) -> dict[str, Any]:
 
 
 class Settings:
-    """Read them at each use: those in deploy.py's LIVE change while the hub runs."""
+    """Read them at each use: those in the controller's LIVE change while the hub runs."""
 
     def __getitem__(self, key: str) -> Any:
         return (AT_START | node_file("settings-v1.json"))[key]

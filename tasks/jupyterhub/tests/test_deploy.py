@@ -6,16 +6,9 @@ import pytest
 from cluster_os.system import Failure, run
 from cluster_os.view import Node, View
 
-from ..controller.deploy import (
-    LOCKED,
-    add_cluster,
-    check_settings,
-    is_answering,
-    kubernetes_nodes,
-    protection,
-    restart_digest,
-    url_of,
-)
+from ..controller.deploy import restart_digest
+from ..controller.health import LOCKED, is_answering, protection
+from ..controller.settings import add_cluster, check_settings, kubernetes_nodes, url_of
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -30,7 +23,7 @@ def test_a_sites_certificate_warns_30_days_ahead(days, count):
 def test_the_node_port_is_not_probed_while_the_hub_has_no_pod(monkeypatch):
     with socket.socket() as closed, socket.create_server(("127.0.0.1", 0)) as node_port:
         closed.bind(("127.0.0.1", 0))
-        monkeypatch.setattr("tasks.jupyterhub.controller.deploy.HUB_API", closed.getsockname())
+        monkeypatch.setattr("tasks.jupyterhub.controller.health.HUB_API", closed.getsockname())
         assert not is_answering({"mesh_address": "127.0.0.1", "port": node_port.getsockname()[1]})
         assert select.select([node_port], [], [], 0)[0] == []
 
