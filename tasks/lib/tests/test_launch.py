@@ -69,3 +69,9 @@ def test_every_controller_is_a_package_that_its_role_starts_by_the_launcher():
         if named := re.search(r"(?m)^controller: (\S+)", path.read_text()):
             assert re.search(r'launch"? "\S+/controller"', path.with_name(named[1]).read_text())
             assert path.with_name("controller").joinpath("__init__.py").exists()
+
+
+@pytest.mark.parametrize("module", ["runs.py", "student.py"])
+def test_nbgraders_programs_for_the_hub_read_their_request(module):
+    ended = launch(TASKS / "nbgrader/cluster_nbgrader" / module, input='{"action": "what"}')
+    assert ended.stderr.splitlines()[-1] == "KeyError: 'what'"
