@@ -29,8 +29,9 @@ commands:
   copied: {about: Copied from a built-in role, bundled: node}
 `
 const SELFTEST = `#!/usr/bin/python3 -IB
-import os, sys, time
-sys.path.insert(0, "${resolve(import.meta.dirname, '../../tasks/lib')}")
+import os, pathlib, runpy, sys, time
+library = pathlib.Path("${resolve(import.meta.dirname, '../../tasks/lib/cluster_os')}")
+runpy.run_path(str(library / "launch.py"))["load_package"](library)
 from cluster_os.selftest import Jobs, main, output
 main({
   "fails": lambda _: output("sh", "-c", "echo why >&2; false"),
