@@ -34,6 +34,33 @@ const IMPORTS: Plugin = {
   },
 }
 
+/** Each file of a service gets only the exports that it names, so a command loads no other module. */
+const SERVICE_API: Plugin = {
+  name: 'service-api',
+  setup(bundler) {
+    const resolveDir = resolve(root, 'agent/src/cli')
+    const statements = readFileSync(resolve(resolveDir, 'service-api.ts'), 'utf8').split(
+      /^(?=export)/m,
+    )
+    bundler.onResolve({ filter: /\/service-api\.ts$/ }, ({ importer }) => ({
+      path: relative(root, importer),
+      namespace: 'service-api',
+    }))
+    bundler.onLoad({ filter: /./, namespace: 'service-api' }, ({ path }) => {
+      const clause = /\{([^}]*)\} from '.*service-api/.exec(
+        readFileSync(resolve(root, path), 'utf8'),
+      )
+      const names = new Set(clause?.[1]?.match(/(?<!type )\b\w+(?=\s*(?:,|$| as ))/g))
+      const isUsed = (statement: string): boolean =>
+        statement
+          .split('}')[0]
+          ?.match(/\w+/g)
+          ?.some((name) => names.has(name)) === true
+      return { contents: statements.filter(isUsed).join(''), loader: 'ts', resolveDir }
+    })
+  },
+}
+
 mkdirSync(resolve(root, 'dist'), { recursive: true })
 const inputs: string[] = []
 for (const [name, entry] of Object.entries(ENTRIES))
@@ -69,7 +96,7 @@ async function bundle(entry: string, target: string): Promise<void> {
     },
     // ssh2 tries both natively and does without when they are missing.
     external: ['cpu-features', '*.node'],
-    plugins: [IMPORTS],
+    plugins: [IMPORTS, SERVICE_API],
     banner: {
       // CommonJS packages need require; a plain `createRequire` would collide with zx's own import.
       js: [

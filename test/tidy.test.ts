@@ -12,6 +12,7 @@ import {
   folderCycles,
   layers,
   packages,
+  serviceEntry,
   serviceNames,
   specifiers,
 } from './tidy/imports.ts'
@@ -40,6 +41,11 @@ const long = (lines: number) => '  call()\n'.repeat(lines)
 
 /** Each rule, in words, with files that break it; every one of the first files must be found. */
 const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
+  [
+    "a service's TypeScript imports one entry point",
+    serviceEntry,
+    [[['tasks/a/commands/a.ts', "import { b } from '../../../agent/src/shared/errors.ts'"]]],
+  ],
   [
     'only its folder knows a service',
     serviceNames,

@@ -91,6 +91,22 @@ export function serviceNames(files: readonly SourceFile[]): Finding[] {
   })
 }
 
+const SERVICE_API = 'agent/src/cli/service-api.ts'
+
+/** A service's TypeScript reaches the program through one file. */
+export function serviceEntry(files: readonly SourceFile[]): Finding[] {
+  const ofServices = files.filter((file) => inAgent(file) && file.path.startsWith('tasks/'))
+  return ofServices.flatMap((file) =>
+    parseFile(file).imports.flatMap(({ specifier, line }) => {
+      const target = resolveImport(file.path, specifier)
+      if (!target?.startsWith('agent/') || target === SERVICE_API) return []
+      return [
+        { path: file.path, line, message: `imports ${target}; export it from ${SERVICE_API}` },
+      ]
+    }),
+  )
+}
+
 /** No two folders of agent/src import each other, directly or through others; types count too. */
 export function folderCycles(files: readonly SourceFile[]): Finding[] {
   const graph = new Map<string, string[]>()

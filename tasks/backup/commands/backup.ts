@@ -1,10 +1,13 @@
 // cluster-os backup: docs/operate/backup.md. The role's controller does the work, and checks who asks.
 import { resolve } from 'node:path'
-import { table } from '../../../agent/src/cli/common/table.ts'
-import { counted } from '../../../agent/src/cli/selftest/check.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import {
+  ClusterError,
+  type CommandContext,
+  counted,
+  escapeJson,
+  escapeLine,
+  table,
+} from '../../../agent/src/cli/service-api.ts'
 import { ask } from './client.ts'
 import { recover, rotatePassword, type SetupFlags, setup } from './setup.ts'
 

@@ -1,12 +1,14 @@
 // Sends a request to controller/server.py: on this node, or else on the operator's contact.
 
-import { SshContact } from '../../../agent/src/cli/remote/ssh-contact.ts'
-import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { askUnix } from '../../../agent/src/shared/net/unix.ts'
-import { linesOf } from '../../../agent/src/shared/sys/lines.ts'
+import {
+  askUnix,
+  ClusterError,
+  type CommandContext,
+  currentContact,
+  escapeLine,
+  linesOf,
+  SshContact,
+} from '../../../agent/src/cli/service-api.ts'
 
 const SOCKET = '/run/cluster-os-backup/user.sock'
 const MAX_ANSWER = 2 ** 27

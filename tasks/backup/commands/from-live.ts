@@ -1,12 +1,18 @@
 // Recovering the backup of a live cluster, into the next live cluster or into a permanent one.
-import { clusterNames, operatorFolder } from '../../../agent/src/cli/common/operator-keys.ts'
-import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
-import { type Desired, parseDesired } from '../../../agent/src/cluster/config/document.ts'
-import { migrated } from '../../../agent/src/cluster/config/migration.ts'
-import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
-import type { Cluster } from '../../../agent/src/cluster/identity/files/cluster-file.ts'
-import { isLive, LIVE } from '../../../agent/src/cluster/services/first-choices.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import {
+  type Cluster,
+  type CommandContext,
+  clusterNames,
+  type Desired,
+  isLive,
+  LIVE,
+  migrated,
+  openValue,
+  operatorFolder,
+  parseDesired,
+  sealValue,
+  withSetting,
+} from '../../../agent/src/cli/service-api.ts'
 
 /** Those that this operator has keys of. */
 export const liveClusters = (context: CommandContext): Cluster[] =>

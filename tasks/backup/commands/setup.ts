@@ -2,33 +2,34 @@
 // mistake leaves the earlier one in use, and a half-restored cluster is never backed up.
 import { join } from 'node:path'
 import {
-  nowS,
-  operatorFolder,
-  operatorHand,
-  placeOf,
-} from '../../../agent/src/cli/common/operator-keys.ts'
-import {
   activeConfig,
   applyDocument,
+  askOnce,
+  awaitConverged,
+  ClusterError,
+  type CommandContext,
   type ConfigFlags,
-} from '../../../agent/src/cli/config/config-apply.ts'
-import { refuseLosses } from '../../../agent/src/cli/config/config-check.ts'
-import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
-import { awaitConverged } from '../../../agent/src/cli/node/services.ts'
-import { statementCommand } from '../../../agent/src/cli/node/statement.ts'
-import { counted } from '../../../agent/src/cli/selftest/check.ts'
-import type { Status } from '../../../agent/src/cluster/agent/control/server.ts'
-import { askOnce } from '../../../agent/src/cluster/client/control-client.ts'
-import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
-import { openValue, sealValue } from '../../../agent/src/cluster/config/sealed.ts'
-import { putPrivate, setAside } from '../../../agent/src/cluster/identity/files/operator-store.ts'
-import { nodeIdOf } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
-import { isLive } from '../../../agent/src/cluster/services/first-choices.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { fileKind, listFolder } from '../../../agent/src/shared/sys/files.ts'
-import { randomToken } from '../../../agent/src/shared/sys/random.ts'
+  counted,
+  escapeLine,
+  fileKind,
+  isLive,
+  listFolder,
+  nodeIdOf,
+  nowS,
+  openValue,
+  operatorFolder,
+  operatorHand,
+  parseDesired,
+  placeOf,
+  putPrivate,
+  randomToken,
+  refuseLosses,
+  type Status,
+  sealValue,
+  setAside,
+  statementCommand,
+  withSetting,
+} from '../../../agent/src/cli/service-api.ts'
 import { ask } from './client.ts'
 import { carriedOver, liveClusters } from './from-live.ts'
 import { readRecovery, readTarget, recoveryText, type Target, type TargetFlags } from './target.ts'

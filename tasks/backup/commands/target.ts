@@ -1,10 +1,12 @@
 // A target with its credentials, and the recovery file that holds both.
 import { join } from 'node:path'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { homeFolder } from '../../../agent/src/shared/sys/env.ts'
-import { readText } from '../../../agent/src/shared/sys/files.ts'
-import { fileBytes } from '../../../agent/src/shared/sys/large-files.ts'
-import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+import {
+  ClusterError,
+  fileBytes,
+  homeFolder,
+  readText,
+  runProgram,
+} from '../../../agent/src/cli/service-api.ts'
 
 export interface TargetFlags {
   readonly sshKey?: string

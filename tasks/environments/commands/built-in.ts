@@ -1,7 +1,6 @@
 // The environment that comes with Cluster-OS, which `env add` takes without a file.
 import { join } from 'node:path'
-import { installationFolder } from '../../../agent/src/cli/common/installed-program.ts'
-import { providerOf } from '../../../agent/src/cluster/services/providers.ts'
+import { installationFolder, providerOf } from '../../../agent/src/cli/service-api.ts'
 import { type Recipe, readRecipe } from './recipe.ts'
 
 export const BUILT_IN: string = providerOf('first_environment').name

@@ -1,6 +1,6 @@
 // Conda's channels and package specifications, as users write them.
 import { dirname, resolve } from 'node:path'
-import { fileKind } from '../../../agent/src/shared/sys/files.ts'
+import { fileKind } from '../../../agent/src/cli/service-api.ts'
 import { bad, type Line, type Reading, readEach } from './reading.ts'
 
 export interface Channels {

@@ -1,16 +1,22 @@
 // The nodes that are to get a data set: whether they have the space, and how far they are.
 
 import { text } from 'node:stream/consumers'
-import { askMembers } from '../../../agent/src/cli/node/members.ts'
-import { reasonLines, type WaitFlags, waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import type { Artifacts } from '../../../agent/src/cluster/artifacts/artifacts.ts'
-import { askEach } from '../../../agent/src/cluster/client/ask-each.ts'
-import { isPresent, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
-import { sizeText } from '../../../agent/src/shared/text/size.ts'
+import {
+  type Artifacts,
+  askEach,
+  askMembers,
+  ClusterError,
+  type CommandContext,
+  escapeLine,
+  isPresent,
+  type MemberView,
+  pause,
+  reasonLines,
+  sizeText,
+  systemClock,
+  type WaitFlags,
+  waitLimitMs,
+} from '../../../agent/src/cli/service-api.ts'
 import { shownName } from './kinds.ts'
 import { type Entry, nodeState } from './state.ts'
 import { readNodes } from './view.ts'

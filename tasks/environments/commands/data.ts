@@ -1,19 +1,23 @@
 // cluster-os data: folders that nodes keep on their own disks. They are versioned, spread and
 // mounted as environments are, so only packing and the choice of nodes are here.
 import { join, resolve } from 'node:path'
-import { refuseStray } from '../../../agent/src/cli/common/subcommands.ts'
-import { addFile, hashFile } from '../../../agent/src/cli/config/artifact.ts'
-import { activeConfig } from '../../../agent/src/cli/config/config-apply.ts'
-import { readPacked } from '../../../agent/src/cli/image/packed.ts'
-import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { environment } from '../../../agent/src/shared/sys/env.ts'
-import { fileKind } from '../../../agent/src/shared/sys/files.ts'
-import { fileBytes, removeFile } from '../../../agent/src/shared/sys/large-files.ts'
-import { randomToken } from '../../../agent/src/shared/sys/random.ts'
+import {
+  activeConfig,
+  addFile,
+  ClusterError,
+  type CommandContext,
+  environment,
+  escapeLine,
+  fileBytes,
+  fileKind,
+  hashFile,
+  parseDesired,
+  randomToken,
+  readPacked,
+  refuseStray,
+  removeFile,
+  waitLimitMs,
+} from '../../../agent/src/cli/service-api.ts'
 import { awaitNodes, refuseUnfit } from './data-nodes.ts'
 import { DATA_SET, shownName, storedName, useLine } from './kinds.ts'
 import { type Before, CHANGES, type EnvFlags, operate, usage, withNewest } from './operate.ts'

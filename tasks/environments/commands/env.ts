@@ -1,16 +1,19 @@
 // cluster-os env: the conda environments of the cluster. The operator's changes are made by
 // operate.ts, and an ordinary user's by own-env.ts.
 import { createHash } from 'node:crypto'
-import { refuseStray } from '../../../agent/src/cli/common/subcommands.ts'
-import { addArtifact, addFile } from '../../../agent/src/cli/config/artifact.ts'
-import { readPacked } from '../../../agent/src/cli/image/packed.ts'
-import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { fileKind } from '../../../agent/src/shared/sys/files.ts'
-import { randomToken } from '../../../agent/src/shared/sys/random.ts'
+import {
+  addArtifact,
+  addFile,
+  ClusterError,
+  type CommandContext,
+  type ConfigView,
+  escapeLine,
+  fileKind,
+  randomToken,
+  readPacked,
+  refuseStray,
+  waitLimitMs,
+} from '../../../agent/src/cli/service-api.ts'
 import { BUILT_IN, builtInRecipe } from './built-in.ts'
 import { ENVIRONMENT, kindOf, shownName } from './kinds.ts'
 import {

@@ -1,7 +1,10 @@
 // Reads conda's environment.yml.
-import { nearest } from '../../../agent/src/shared/value/did-you-mean.ts'
-import type { MappingEntry, YamlNode } from '../../../agent/src/shared/yaml/node.ts'
-import { parseYaml } from '../../../agent/src/shared/yaml/parse.ts'
+import {
+  type MappingEntry,
+  nearest,
+  parseYaml,
+  type YamlNode,
+} from '../../../agent/src/cli/service-api.ts'
 import { type Channels, readChannels, readSpec } from './conda-specs.ts'
 import { type PipPart, readPip } from './pip-lines.ts'
 import { bad, type Line, type Reading, readEach } from './reading.ts'

@@ -3,13 +3,20 @@
 
 import { createHash } from 'node:crypto'
 import { basename, dirname, join, relative } from 'node:path'
-import { ClusterError, type Position } from '../../../agent/src/shared/errors.ts'
-import { withCurrentRights } from '../../../agent/src/shared/sys/account.ts'
-import { entriesBelow, type TreeEntry } from '../../../agent/src/shared/sys/directory-tree.ts'
-import { fileKind, listFolder, readFile, realPath } from '../../../agent/src/shared/sys/files.ts'
-import { fileBytes } from '../../../agent/src/shared/sys/large-files.ts'
-import { runNow } from '../../../agent/src/shared/sys/process.ts'
-import { sizeText } from '../../../agent/src/shared/text/size.ts'
+import {
+  ClusterError,
+  entriesBelow,
+  fileBytes,
+  fileKind,
+  listFolder,
+  type Position,
+  readFile,
+  realPath,
+  runNow,
+  sizeText,
+  type TreeEntry,
+  withCurrentRights,
+} from '../../../agent/src/cli/service-api.ts'
 import { bad } from './reading.ts'
 
 export type LocalFile =

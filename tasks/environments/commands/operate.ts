@@ -3,15 +3,17 @@
 import {
   activeConfig,
   applyDocument,
+  askMembers,
+  ClusterError,
+  type CommandContext,
   type ConfigFlags,
-} from '../../../agent/src/cli/config/config-apply.ts'
-import { askMembers } from '../../../agent/src/cli/node/members.ts'
-import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
-import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
-import { withoutKey, withValue } from '../../../agent/src/cluster/config/edit.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
+  type ConfigView,
+  escapeLine,
+  parseDesired,
+  withoutKey,
+  withServices,
+  withValue,
+} from '../../../agent/src/cli/service-api.ts'
 import { ENVIRONMENT, type Kind, kindOf, shownName } from './kinds.ts'
 import { listEnvironments, showEnvironment, versionsOf } from './show.ts'
 import {

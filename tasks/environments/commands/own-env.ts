@@ -1,15 +1,18 @@
 // `env` and `data` for an ordinary user on a node. The agent's socket is root's, so the command asks
 // tasks/environments/controller/handler.py, which knows the caller by the socket's credentials.
 
-import { readPacked } from '../../../agent/src/cli/image/packed.ts'
-import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine, escapeText } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { askUnix } from '../../../agent/src/shared/net/unix.ts'
-import { ownUid } from '../../../agent/src/shared/sys/durable-write.ts'
-import { fileKind } from '../../../agent/src/shared/sys/files.ts'
+import {
+  askUnix,
+  ClusterError,
+  type CommandContext,
+  currentContact,
+  escapeLine,
+  escapeText,
+  fileKind,
+  ownUid,
+  readPacked,
+  waitLimitMs,
+} from '../../../agent/src/cli/service-api.ts'
 import { type Kind, shownName, useLine } from './kinds.ts'
 import type { EnvFlags } from './operate.ts'
 import { listEnvironments, showEnvironment, usageLine } from './show.ts'

@@ -1,10 +1,15 @@
 // Packs an environment or a data set into a file, on this machine.
 import { dirname, join, resolve } from 'node:path'
-import { installationFolder } from '../../../agent/src/cli/common/installed-program.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { environment, homeFolder } from '../../../agent/src/shared/sys/env.ts'
-import { fileKind, withPrivateFolder, writeAtomic } from '../../../agent/src/shared/sys/files.ts'
-import { runOnTerminal } from '../../../agent/src/shared/sys/process.ts'
+import {
+  ClusterError,
+  environment,
+  fileKind,
+  homeFolder,
+  installationFolder,
+  runOnTerminal,
+  withPrivateFolder,
+  writeAtomic,
+} from '../../../agent/src/cli/service-api.ts'
 import { usage } from './operate.ts'
 import type { Recipe } from './recipe.ts'
 

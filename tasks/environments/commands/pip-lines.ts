@@ -1,8 +1,7 @@
 // Reads the lines of a pip list or a requirements file. The builder is another machine, so the
 // files and folders that they name are read here.
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
-import { homeFolder } from '../../../agent/src/shared/sys/env.ts'
-import { fileKind, readText } from '../../../agent/src/shared/sys/files.ts'
+import { fileKind, homeFolder, readText } from '../../../agent/src/cli/service-api.ts'
 import {
   ARCHIVE,
   type LocalFiles,

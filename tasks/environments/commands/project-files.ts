@@ -1,7 +1,6 @@
 // Decides what the argument of `env add` is: a file that is read here, or a project to export.
 import { basename, dirname, join } from 'node:path'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { fileKind, readText } from '../../../agent/src/shared/sys/files.ts'
+import { ClusterError, fileKind, readText } from '../../../agent/src/cli/service-api.ts'
 
 const EXPORTED = ['pyproject.toml', 'uv.lock', 'pixi.toml', 'pixi.lock', 'setup.py']
 /** The first that a folder has is used. */

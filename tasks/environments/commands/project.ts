@@ -1,13 +1,18 @@
 // Makes a recipe of a uv or pixi project, a venv or a conda environment. Their own tools export
 // them (tasks/environments/controller/export), and recipe.ts reads the result.
 import { dirname, join, resolve } from 'node:path'
-import { installationFolder } from '../../../agent/src/cli/common/installed-program.ts'
-import { escapeText } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { type Account, accountOf, asAccount } from '../../../agent/src/shared/sys/account.ts'
-import { ownUid } from '../../../agent/src/shared/sys/durable-write.ts'
-import { fileKind, fileStamp } from '../../../agent/src/shared/sys/files.ts'
-import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+import {
+  type Account,
+  accountOf,
+  asAccount,
+  ClusterError,
+  escapeText,
+  fileKind,
+  fileStamp,
+  installationFolder,
+  ownUid,
+  runProgram,
+} from '../../../agent/src/cli/service-api.ts'
 import { readVariables } from './environment-yml.ts'
 import { type Reading, type RecipeOptions, throwMistakes } from './reading.ts'
 import { type Recipe, recipeIn } from './recipe.ts'

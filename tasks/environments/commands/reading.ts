@@ -1,6 +1,6 @@
 // What the readers of an environment's files share: their options, and the mistakes found so far.
 // Mistakes are collected, so that one message lists everything that the user has to change.
-import { ClusterError, formatWhere, type Position } from '../../../agent/src/shared/errors.ts'
+import { ClusterError, formatWhere, type Position } from '../../../agent/src/cli/service-api.ts'
 
 export interface RecipeOptions {
   /** Channels that begin with the first text are replaced by the second. */

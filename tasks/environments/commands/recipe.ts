@@ -2,7 +2,7 @@
 // builder takes (tasks/environments/controller). Mistakes are found here, before anything reaches
 // the cluster.
 import { dirname, resolve } from 'node:path'
-import { readText } from '../../../agent/src/shared/sys/files.ts'
+import { readText } from '../../../agent/src/cli/service-api.ts'
 import { readChannels, readSpec } from './conda-specs.ts'
 import { type EnvironmentYml, readEnvironmentYml } from './environment-yml.ts'
 import { readPip } from './pip-lines.ts'

@@ -1,13 +1,18 @@
 // `list` and `show` of `cluster-os env` and `cluster-os data`.
 
 import { join } from 'node:path'
-import { table } from '../../../agent/src/cli/common/table.ts'
-import { reasonLines } from '../../../agent/src/cli/node/services.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { fileKind, readText, realPath } from '../../../agent/src/shared/sys/files.ts'
-import { sizeText } from '../../../agent/src/shared/text/size.ts'
+import {
+  ClusterError,
+  type CommandContext,
+  escapeJson,
+  escapeLine,
+  fileKind,
+  readText,
+  realPath,
+  reasonLines,
+  sizeText,
+  table,
+} from '../../../agent/src/cli/service-api.ts'
 import { DATA_SET, type Kind, kindOf, shownName, useLine } from './kinds.ts'
 import { isInstalled, type NodeState, type VersionState, versionStates } from './state.ts'
 import { entriesOf, type View } from './view.ts'

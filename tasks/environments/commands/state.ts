@@ -1,5 +1,5 @@
 // The environments of the configuration, and what the nodes publish about them.
-import { type Desired, parseDesired } from '../../../agent/src/cluster/config/document.ts'
+import { type Desired, parseDesired } from '../../../agent/src/cli/service-api.ts'
 import { DATA_SET, kindOf } from './kinds.ts'
 
 export const ROLE = 'environments'

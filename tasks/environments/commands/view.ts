@@ -2,13 +2,16 @@
 // from the agent. Reports are written by tasks/environments/controller/report.py.
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
-import { SHA256 } from '../../../agent/src/cluster/artifacts/store.ts'
-import type { AskFlags } from '../../../agent/src/cluster/client/control-client.ts'
-import { peersHere } from '../../../agent/src/cluster/client/gate-client.ts'
-import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
-import { isPresent, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
-import { parseValues } from '../../../agent/src/cluster/rollout/values.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
+import {
+  type AskFlags,
+  type CommandContext,
+  isPresent,
+  type MemberView,
+  parseDesired,
+  parseValues,
+  peersHere,
+  SHA256,
+} from '../../../agent/src/cli/service-api.ts'
 import {
   type Entry,
   environmentsOf,

@@ -1,18 +1,19 @@
 // cluster-os image import: pins an image archive in the configuration, for every node to import.
 
-import { addFile } from '../../../agent/src/cli/config/artifact.ts'
 import {
   activeConfig,
+  addFile,
   applyDocument,
+  ClusterError,
+  type CommandContext,
   type ConfigFlags,
-} from '../../../agent/src/cli/config/config-apply.ts'
-import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
-import { withValue } from '../../../agent/src/cluster/config/edit.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { fileKind } from '../../../agent/src/shared/sys/files.ts'
-import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+  fileKind,
+  parseDesired,
+  runProgram,
+  waitLimitMs,
+  withServices,
+  withValue,
+} from '../../../agent/src/cli/service-api.ts'
 
 const LIST_MS = 30 * 60_000
 

@@ -1,10 +1,13 @@
 // cluster-os kubeconfig: prints a node's access to Kubernetes, there or for the operator's machine.
-import { SshContact } from '../../../agent/src/cli/remote/ssh-contact.ts'
-import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeJson, escapeText } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { readTextIfThere } from '../../../agent/src/shared/sys/files.ts'
+import {
+  ClusterError,
+  type CommandContext,
+  currentContact,
+  escapeJson,
+  escapeText,
+  readTextIfThere,
+  SshContact,
+} from '../../../agent/src/cli/service-api.ts'
 import { type Kubeconfig, openTunnel, serveTunnel, type TunnelFlags, withTunnel } from './tunnel.ts'
 
 const STATE = '/var/lib/cluster-os-kubernetes'

@@ -2,13 +2,18 @@
 // --tunnel` as its credential plugin, which starts a process that forwards a local port over SSH.
 import { createHash } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import { SshContact } from '../../../agent/src/cli/remote/ssh-contact.ts'
-import { currentContact } from '../../../agent/src/cluster/client/contact.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { connectTcp, serveLoopback } from '../../../agent/src/shared/net/tcp.ts'
-import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
-import { ownCommand, startDetached } from '../../../agent/src/shared/sys/process.ts'
+import {
+  ClusterError,
+  type CommandContext,
+  connectTcp,
+  currentContact,
+  ownCommand,
+  pause,
+  SshContact,
+  serveLoopback,
+  startDetached,
+  systemClock,
+} from '../../../agent/src/cli/service-api.ts'
 
 export interface TunnelFlags {
   readonly tunnel?: string | number

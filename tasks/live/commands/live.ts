@@ -1,24 +1,28 @@
 // cluster-os live prepare: signs the configuration that a live stick brings, as no operator is
 // there when its first PC starts.
-import { operatorFolder, placeOf } from '../../../agent/src/cli/common/operator-keys.ts'
-import { sign } from '../../../agent/src/cli/config/config-apply.ts'
-import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
-import { checkedUntil, refusePermanent } from '../../../agent/src/cli/image/live.ts'
-import { checkEntry, lineOf, type UserFlags } from '../../../agent/src/cli/users/entries.ts'
-import { keysIn } from '../../../agent/src/cli/users/key-file.ts'
-import { sealedPassword } from '../../../agent/src/cli/users/user.ts'
-import { withEntries } from '../../../agent/src/cluster/config/edit.ts'
-import { signedText } from '../../../agent/src/cluster/config/signed-file.ts'
-import { uidFor } from '../../../agent/src/cluster/config/users.ts'
 import {
+  ClusterError,
+  type CommandContext,
+  checkEntry,
+  checkedUntil,
+  escapeLine,
+  isTimeZone,
+  keysIn,
+  lineOf,
+  operatorFolder,
+  placeOf,
+  providerOf,
   putPrivate,
   refuseOverwrite,
-} from '../../../agent/src/cluster/identity/files/operator-store.ts'
-import { providerOf } from '../../../agent/src/cluster/services/providers.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { isTimeZone } from '../../../agent/src/shared/sys/time-zones.ts'
+  refusePermanent,
+  sealedPassword,
+  sign,
+  signedText,
+  type UserFlags,
+  uidFor,
+  withEntries,
+  withSetting,
+} from '../../../agent/src/cli/service-api.ts'
 
 interface Flags extends UserFlags {
   readonly until?: string

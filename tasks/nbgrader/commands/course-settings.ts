@@ -1,7 +1,5 @@
 // The settings of roles that `course add` changes.
-import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
-import { activeDesired } from '../../../agent/src/cli/role-settings/load.ts'
-import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
+import { activeDesired, type ConfigView, withSetting } from '../../../agent/src/cli/service-api.ts'
 import { usage } from './usage.ts'
 
 export interface Edit {

@@ -1,17 +1,22 @@
 // cluster-os course add: a course's students, teachers, environment and hours, in one change.
 import assert from 'node:assert/strict'
-import { table } from '../../../agent/src/cli/common/table.ts'
-import { activeConfig } from '../../../agent/src/cli/config/config-apply.ts'
-import { refuseLosses, withServicesNamed } from '../../../agent/src/cli/config/config-check.ts'
-import { Uids } from '../../../agent/src/cli/config/uids.ts'
-import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import { loadBundled } from '../../../agent/src/cli/role-commands.ts'
-import { refuseWrongSettings } from '../../../agent/src/cli/role-settings/check.ts'
-import type { UserFlags } from '../../../agent/src/cli/users/entries.ts'
-import { inState, listedRows, type Row } from '../../../agent/src/cli/users/import.ts'
-import { applyWithInvitations } from '../../../agent/src/cli/users/invitations.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
+import {
+  activeConfig,
+  applyWithInvitations,
+  type CommandContext,
+  escapeLine,
+  inState,
+  listedRows,
+  loadBundled,
+  type Row,
+  refuseLosses,
+  refuseWrongSettings,
+  table,
+  Uids,
+  type UserFlags,
+  waitLimitMs,
+  withServicesNamed,
+} from '../../../agent/src/cli/service-api.ts'
 import { type Edit, gradingEdit, hoursEdit } from './course-settings.ts'
 import { teacherRows } from './teachers.ts'
 import { usage } from './usage.ts'

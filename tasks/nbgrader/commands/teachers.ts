@@ -1,9 +1,16 @@
 // The accounts of `course add --teachers`.
-import type { Uids } from '../../../agent/src/cli/config/uids.ts'
-import { type Person, readClassList } from '../../../agent/src/cli/users/class-list.ts'
-import { type Entry, usersOf } from '../../../agent/src/cli/users/entries.ts'
-import { conflictOf, type Row, rowOf, takenNames } from '../../../agent/src/cli/users/import.ts'
-import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
+import {
+  type ConfigView,
+  conflictOf,
+  type Entry,
+  type Person,
+  type Row,
+  readClassList,
+  rowOf,
+  takenNames,
+  type Uids,
+  usersOf,
+} from '../../../agent/src/cli/service-api.ts'
 import { usage } from './usage.ts'
 
 const refusal = (word: string, problem: string) =>

@@ -1,10 +1,13 @@
 // cluster-os netboot list and accept.
-import { table } from '../../../agent/src/cli/common/table.ts'
-import { checkedSerials } from '../../../agent/src/cli/image/sources.ts'
-import { issueSeed, seedTerms } from '../../../agent/src/cli/operator/seed.ts'
-import { isLive } from '../../../agent/src/cluster/services/first-choices.ts'
-import { escapeJson } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import {
+  ClusterError,
+  checkedSerials,
+  escapeJson,
+  isLive,
+  issueSeed,
+  seedTerms,
+  table,
+} from '../../../agent/src/cli/service-api.ts'
 import { fingerprintOf, seal } from './seal.ts'
 import { call, type Server } from './server.ts'
 

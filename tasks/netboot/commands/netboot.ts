@@ -1,11 +1,16 @@
 // cluster-os netboot: works in the operator's shell on the node that serves, whose part is server/.
-import { operatorFolder, operatorHand } from '../../../agent/src/cli/common/operator-keys.ts'
-import { memberName } from '../../../agent/src/cli/node/health.ts'
-import { askMembers, memberNamed, requireUp } from '../../../agent/src/cli/node/members.ts'
-import { withMemberShell } from '../../../agent/src/cli/remote/member-shell.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
+import {
+  askMembers,
+  ClusterError,
+  type CommandContext,
+  escapeLine,
+  memberName,
+  memberNamed,
+  operatorFolder,
+  operatorHand,
+  requireUp,
+  withMemberShell,
+} from '../../../agent/src/cli/service-api.ts'
 import { accept, list, refuseInterrupting } from './machines.ts'
 import { call, type Flags, type Server } from './server.ts'
 import { start } from './start.ts'

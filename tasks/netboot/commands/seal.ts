@@ -1,8 +1,7 @@
 // Seals a seed to a machine's key, in a form that the installer's openssl opens:
 // images/installer/network.
 import { createCipheriv, createHash, createPublicKey, diffieHellman, pbkdf2Sync } from 'node:crypto'
-import { secretKey } from '../../../agent/src/cluster/protocol/crypto/der.ts'
-import { randomBuffer } from '../../../agent/src/shared/sys/random.ts'
+import { randomBuffer, secretKey } from '../../../agent/src/cli/service-api.ts'
 
 const DER = { format: 'der', type: 'spki' } as const
 

@@ -1,12 +1,14 @@
 // The node that serves, as the actions of `cluster-os netboot` reach it.
-import type { operatorHand } from '../../../agent/src/cli/common/operator-keys.ts'
-import type { SeedFlags } from '../../../agent/src/cli/operator/seed.ts'
-import type { RootShell } from '../../../agent/src/cli/remote/root-shell.ts'
-import type { OperatorFolder } from '../../../agent/src/cluster/identity/files/operator-store.ts'
-import type { MemberView } from '../../../agent/src/cluster/node/member-view.ts'
-import { SHARED_FOLDER } from '../../../agent/src/cluster/services/builtin-roles.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { quoteWords } from '../../../agent/src/engine/connection/quote.ts'
+import {
+  type CommandContext,
+  type MemberView,
+  type OperatorFolder,
+  type operatorHand,
+  quoteWords,
+  type RootShell,
+  type SeedFlags,
+  SHARED_FOLDER,
+} from '../../../agent/src/cli/service-api.ts'
 
 export interface Flags extends SeedFlags {
   readonly node?: string

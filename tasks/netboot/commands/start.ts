@@ -1,15 +1,20 @@
 // cluster-os netboot start: copies the image to the node, and has it served.
 
 import { basename, resolve } from 'node:path'
-import { liveFilesOf } from '../../../agent/src/cli/image/live.ts'
-import { checkSource, packedFor, verify } from '../../../agent/src/cli/image/sources.ts'
-import { memberName } from '../../../agent/src/cli/node/health.ts'
-import { isLive } from '../../../agent/src/cluster/services/first-choices.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { fileBytes, LargeFile } from '../../../agent/src/shared/sys/large-files.ts'
-import { parseDuration } from '../../../agent/src/shared/text/duration.ts'
-import { sizeText } from '../../../agent/src/shared/text/size.ts'
+import {
+  ClusterError,
+  checkSource,
+  escapeLine,
+  fileBytes,
+  isLive,
+  LargeFile,
+  liveFilesOf,
+  memberName,
+  packedFor,
+  parseDuration,
+  sizeText,
+  verify,
+} from '../../../agent/src/cli/service-api.ts'
 import { refuseInterrupting } from './machines.ts'
 import { call, type Server } from './server.ts'
 

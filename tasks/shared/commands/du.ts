@@ -2,17 +2,22 @@
 // It needs no agent, so an ordinary user can run it.
 
 import { basename } from 'node:path'
-import { table } from '../../../agent/src/cli/common/table.ts'
-import { hooksHere } from '../../../agent/src/cli/node/role-programs.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { accountHome, homeFolder, userName } from '../../../agent/src/shared/sys/env.ts'
-import { listFolder } from '../../../agent/src/shared/sys/files.ts'
-import { diskSpace } from '../../../agent/src/shared/sys/machine.ts'
-import { runProgram } from '../../../agent/src/shared/sys/process.ts'
-import { decodeUtf8 } from '../../../agent/src/shared/text/encoding.ts'
-import { sizeText } from '../../../agent/src/shared/text/size.ts'
+import {
+  accountHome,
+  ClusterError,
+  type CommandContext,
+  decodeUtf8,
+  diskSpace,
+  escapeJson,
+  escapeLine,
+  homeFolder,
+  hooksHere,
+  listFolder,
+  runProgram,
+  sizeText,
+  table,
+  userName,
+} from '../../../agent/src/cli/service-api.ts'
 
 export interface DuFlags {
   readonly json?: boolean

@@ -1,21 +1,25 @@
 // cluster-os disk: runs the node's part, controller/disks.py, in the operator's shell on each node.
 
 import {
+  askMembers,
+  ClusterError,
+  type CommandContext,
+  escapeJson,
+  escapeLine,
+  isPresent,
+  type MemberView,
+  memberName,
+  memberNamed,
   type OperatingFlags,
   operatorFolder,
   operatorHand,
-} from '../../../agent/src/cli/common/operator-keys.ts'
-import { table } from '../../../agent/src/cli/common/table.ts'
-import { memberName } from '../../../agent/src/cli/node/health.ts'
-import { askMembers, memberNamed, requireUp } from '../../../agent/src/cli/node/members.ts'
-import { withMemberShell } from '../../../agent/src/cli/remote/member-shell.ts'
-import { isPresent, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
-import { SHARED_FOLDER } from '../../../agent/src/cluster/services/builtin-roles.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeJson, escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { withEach } from '../../../agent/src/shared/sys/semaphore.ts'
-import { sizeText } from '../../../agent/src/shared/text/size.ts'
+  requireUp,
+  SHARED_FOLDER,
+  sizeText,
+  table,
+  withEach,
+  withMemberShell,
+} from '../../../agent/src/cli/service-api.ts'
 
 interface Flags extends OperatingFlags {
   readonly for?: string

@@ -1,26 +1,28 @@
 // cluster-os upgrade --system: asks for an update in the configuration, and follows it. The nodes'
 // controllers do the work, so it goes on without this command.
 import { resolve } from 'node:path'
-import { addFile } from '../../../agent/src/cli/config/artifact.ts'
 import {
   activeConfig,
+  addFile,
   applyDocument,
+  askMembers,
+  ClusterError,
+  type CommandContext,
   type ConfigFlags,
-} from '../../../agent/src/cli/config/config-apply.ts'
-import { memberName } from '../../../agent/src/cli/node/health.ts'
-import { askMembers } from '../../../agent/src/cli/node/members.ts'
-import { waitLimitMs } from '../../../agent/src/cli/node/services.ts'
-import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
-import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
-import { withValue } from '../../../agent/src/cluster/config/edit.ts'
-import { isPresent } from '../../../agent/src/cluster/node/member-view.ts'
-import { parseValues } from '../../../agent/src/cluster/rollout/values.ts'
-import type { CommandContext } from '../../../agent/src/engine/api/context.ts'
-import { escapeLine } from '../../../agent/src/engine/output/escape.ts'
-import { ClusterError } from '../../../agent/src/shared/errors.ts'
-import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
-import { fileKind } from '../../../agent/src/shared/sys/files.ts'
-import { runProgram } from '../../../agent/src/shared/sys/process.ts'
+  type ConfigView,
+  escapeLine,
+  fileKind,
+  isPresent,
+  memberName,
+  parseDesired,
+  parseValues,
+  pause,
+  runProgram,
+  systemClock,
+  waitLimitMs,
+  withServices,
+  withValue,
+} from '../../../agent/src/cli/service-api.ts'
 
 interface Flags extends ConfigFlags {
   readonly cancel?: boolean
