@@ -8,7 +8,6 @@ from cluster_os.system import Failure
 from cluster_os.times import local_zone
 from cluster_os.view import Node, Values, View
 
-DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 HOUR_S, DAY_S, WEEK_S = 3600, 86400, 7 * 86400
 # In these phases a node is out of service, or about to be.
 BUSY = ("draining", "installing", "rebooting", "starting")
@@ -27,18 +26,19 @@ class Run:
 
 def window_start(variables: Values, now: float, zone: tzinfo) -> int | None:
     """Of the last weekly window, by the wall clock. None if the weekly update is off."""
-    text = variables["system_window"]
-    if text is False or text in ("", "off"):
+    window = variables["system_window"]
+    if window in (False, "", "off"):
         return None
-    found = re.fullmatch(r"([a-z]{3})[a-z]* ([01]?\d|2[0-3]):([0-5]\d)", str(text).lower())
-    if not found or found[1] not in DAYS:
+    # The agent passes on as text what it cannot parse.
+    if not isinstance(window, dict):
         raise Failure("system_window must be a day and a time, such as Sun 03:00, or off", True)
     hours = variables["system_window_hours"]
     if type(hours) is not int or not 1 <= hours <= 72:
         raise Failure("system_window_hours must be a whole number from 1 to 72", True)
     today = datetime.fromtimestamp(now, zone)
-    day = today - timedelta(days=(today.weekday() - DAYS.index(found[1])) % 7)
-    start = day.replace(hour=int(found[2]), minute=int(found[3]), second=0, microsecond=0, fold=0)
+    day = today - timedelta(days=(today.weekday() - window["days"][0]) % 7)
+    hour, minute = divmod(window["start_minute"], 60)
+    start = day.replace(hour=hour, minute=minute, second=0, microsecond=0, fold=0)
     return int((start - timedelta(days=7 * (start.timestamp() > now))).timestamp())
 
 

@@ -15,9 +15,9 @@ argument_specs:
         type: str
         default: Sun 03:00
         context:
-          pattern: '(([Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii]|[Ss][Aa][Tt]|[Ss][Uu][Nn])[A-Za-z]* ([01]?[0-9]|2[0-3]):[0-5][0-9])?'
           format: weekly_time
-          also: ['off', false]
+          parsed: true
+          also: ['off', false, '']
           takes: 'off, or a day and a time such as Sun 03:00'
           strict: true
       system_window_hours:

@@ -19,7 +19,7 @@ def at(text):
 
 SUNDAY = at("2026-12-27 03:00")
 WEEK = 7 * 86400
-WINDOW = {"system_window": "Sunday 3:00", "system_window_hours": 6}
+WINDOW = {"system_window": {"days": [6], "start_minute": 180}, "system_window_hours": 6}
 OFF = {"system_window": "off"}
 
 

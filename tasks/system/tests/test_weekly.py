@@ -14,7 +14,7 @@ from ..controller.schedule import Run
 from ..controller.update import Update
 from ..controller.weekly import Use
 
-VARS = {"system_window": "Sun 03:00", "system_window_hours": 6}
+VARS = {"system_window": {"days": [6], "start_minute": 180}, "system_window_hours": 6}
 
 
 class Rebooted(Exception):

@@ -77,7 +77,7 @@ test('a user whose removal was not recorded keeps the uid too', async () => {
     return `config apply ${lab('config', `${version}.yml`)}`
   }
   await change(await signedElsewhere('users: {ann: {}}', 1))
-  await change(await signedElsewhere('{}', 2))
+  await change(`${await signedElsewhere('{}', 2)} --force`)
   assert.match(await refusal(await signedElsewhere('users: {ann: {}}', 3)), /removed user ann/)
   // No stored document has tom.
   const uid = await change('user add tom')
