@@ -1,5 +1,5 @@
-# Every task of the project. `make help` lists them. The machine needs make, Node 20 or newer and
-# npm; everything else, the pinned Node 24 too, comes with `make setup`.
+# Every task of the project. `make help` lists them. The machine needs make, Node 26 and npm, and the
+# tests Python 3.15; everything else, the pinned Node too, comes with `make setup`.
 SHELL := /bin/bash
 RUNTIME := node_modules/.bin/node
 

@@ -87,7 +87,7 @@ async function bundle(entry: string, target: string): Promise<void> {
     minify: true,
     platform: 'node',
     format: 'esm',
-    target: 'node24',
+    target: 'node26',
     define: {
       CLUSTER_OS_VERSION: JSON.stringify(version),
       CLUSTER_OS_SERVICE_FACTS: JSON.stringify(SERVICE_FACTS),

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 
-const LEAST_MAJOR = 24
+const LEAST_MAJOR = 26
 
 function pinned() {
   try {

@@ -1,5 +1,5 @@
 // Installs the pinned packages when they are missing or differ from package-lock.json. It runs on
-// the machine's own Node (20 or newer), before the pinned one is there, hence plain JavaScript.
+// the machine's own Node, before the pinned one is there.
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { resolve } from 'node:path'

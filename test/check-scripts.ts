@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../lab/site.ts'
 import { ensurePrograms } from '../tooling/programs.ts'
-import { ensurePythonTools } from './python-tools.ts'
+import { ensurePythonTools, PYTHON } from './python-tools.ts'
 
 const FOLDERS = [
   'conftest.py',
@@ -36,7 +36,7 @@ const byService = Map.groupBy(source, (file) => file.split('/', 2).join('/'))
 const COMMANDS = [
   [join(TOOLS, 'bin/ruff'), 'format', '--check', ...python],
   [join(TOOLS, 'bin/ruff'), 'check', ...python],
-  ...[...byService.values()].map((own) => ['/usr/bin/python3', '-m', 'mypy', ...own]),
+  ...[...byService.values()].map((own) => [PYTHON, '-m', 'mypy', ...own]),
   // A file that is sourced has no first line to name its shell.
   ['shellcheck', '--external-sources', '--severity=warning', '--exclude=SC2148', ...shell],
 ]

@@ -1,7 +1,7 @@
 // Runs Python tests for test/runner, with the pinned tools. conftest.py reports them.
 import { spawnSync } from 'node:child_process'
 import { ensurePrograms } from '../tooling/programs.ts'
-import { ensurePythonTools } from './python-tools.ts'
+import { ensurePythonTools, PYTHON } from './python-tools.ts'
 
 const MARIADB = {
   mariadbd: 'mariadb-server-core',
@@ -14,4 +14,4 @@ if (path.includes('tasks/accounting/')) await ensurePrograms(MARIADB)
 const seed = process.env['SEED'] ? [`--hypothesis-seed=${process.env['SEED']}`] : []
 const words = ['-Bm', 'pytest', '-q', '--color=no', '--tb=short', ...seed, path]
 const env = { ...process.env, PYTHONPATH: await ensurePythonTools() }
-process.exitCode = spawnSync('/usr/bin/python3', words, { env, stdio: 'inherit' }).status ?? 1
+process.exitCode = spawnSync(PYTHON, words, { env, stdio: 'inherit' }).status ?? 1

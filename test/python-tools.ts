@@ -1,18 +1,18 @@
-// Installs the group `dev` of pyproject.toml for the system's Python, in the shared cache.
-import { readFileSync, realpathSync } from 'node:fs'
+// Installs the group `dev` of pyproject.toml for the Python of .python-version, in the shared cache.
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cached } from '../tooling/cache.ts'
 import { $ } from '../tooling/command.ts'
 import { ROOT } from '../tooling/paths.ts'
-import { ensurePrograms } from '../tooling/programs.ts'
+
+export const PYTHON = `python${readFileSync(join(ROOT, '.python-version'), 'utf8').trim()}`
 
 /** Returns the folder for PYTHONPATH. */
-export async function ensurePythonTools(): Promise<string> {
-  await ensurePrograms({ '/usr/bin/pip3': 'python3-pip' })
-  // Debian's pip has no --group.
-  const pins = readFileSync(join(ROOT, 'pyproject.toml'), 'utf8').match(/[\w-]+==[\w.]+/g) ?? []
-  const options = ['--quiet', '--root-user-action=ignore']
-  return cached('python-tools', [pins, realpathSync('/usr/bin/python3')], async (folder) => {
-    await $`/usr/bin/pip3 install ${options} --target ${folder} ${pins}`
+export function ensurePythonTools(): Promise<string> {
+  const project = join(ROOT, 'pyproject.toml')
+  const pins = readFileSync(project, 'utf8').match(/[\w-]+==[\w.]+/g)
+  const options = ['--quiet', '--root-user-action=ignore', '--group', `${project}:dev`]
+  return cached('python-tools', [pins, PYTHON], async (folder) => {
+    await $`${PYTHON} -m pip install ${options} --target ${folder}`
   })
 }

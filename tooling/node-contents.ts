@@ -4,7 +4,7 @@ import byService from '../tasks/lib/service-packages.json' with { type: 'json' }
 
 /** The lab's plain bases have only these, so that roles install their packages from the archive. */
 export const CORE_PACKAGES = words(`systemd-sysv dbus openssh-server sudo iproute2 nftables
-  wireguard-tools procps iputils-ping ca-certificates`)
+  wireguard-tools procps iputils-ping ca-certificates libatomic1`)
 
 /** What the built-in roles install: with it in the image, a node needs no archive. */
 export const SERVICE_PACKAGES: readonly string[] = [...new Set(Object.values(byService).flat())]

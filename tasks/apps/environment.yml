@@ -3,5 +3,5 @@ channels: [conda-forge]
 dependencies:
   - traefik=3.7
   - kubernetes-helm=4
-  - python=3.12
+  - python=3.15
   - zeroconf

@@ -5,7 +5,7 @@ import pwd
 import re
 import shutil
 from contextlib import suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from itertools import islice
 from pathlib import Path
 
@@ -24,7 +24,7 @@ PRIVATE = ("source", "submitted", "autograded", "feedback", "collected")
 
 
 def time_text(seconds: float) -> str:
-    return shown(datetime.fromtimestamp(seconds, timezone.utc))
+    return shown(datetime.fromtimestamp(seconds, UTC))
 
 
 def summary(works: list[Work]) -> dict[str, object]:

@@ -2,7 +2,7 @@
 # add this file with `cluster-os env add`, and take `cluster-os env show --lock`.
 channels: [conda-forge]
 dependencies:
-  - python=3.12
+  - python=3.14
   - configurable-http-proxy=5.2.0
   - jupyterlab
   - ipykernel
@@ -11,6 +11,8 @@ dependencies:
   - jupyterlab-git
   - nbgitpuller
   # JupyterHub's requirements beyond JupyterLab's: the lock's pip lines are installed without theirs.
+  - aiodns
+  - aiohttp
   - alembic
   - certipy
   - oauthlib
@@ -21,8 +23,8 @@ dependencies:
   - sqlalchemy
   - pip
   - pip:
-      - jupyterhub==5.5.4
-      - jupyterhub-kubespawner==7.1.0
+      - jupyterhub==6.3.0
+      - jupyterhub-kubespawner==7.2.1
       - batchspawner==1.3.0
       - wrapspawner==1.0.1
-      - oauthenticator==17.4.0
+      - oauthenticator==17.6.0

@@ -1,7 +1,7 @@
 # The environment role.nbgrader. cluster_nbgrader extends the classes of exactly this nbgrader.
 channels: [conda-forge]
 dependencies:
-  - python=3.12
+  - python=3.14
   - bubblewrap
   - alembic
   - ipykernel=7

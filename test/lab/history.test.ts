@@ -32,7 +32,7 @@ const signalController = (node: TestNode, signal: 'STOP' | 'CONT') =>
 async function breakAtRandom(untilMs: number, count: (name: string) => void): Promise<Fault[]> {
   const random = new Prng(seed)
   const faults: Fault[] = []
-  for (let deck: FaultName[] = []; Date.now() < untilMs; ) {
+  for (let deck: FaultName[] = []; Date.now() < untilMs;) {
     if (deck.length === 0) deck = random.shuffled(FAULT_NAMES)
     const name = deck.pop() as FaultName
     const victim = lab.nodes[random.below(4)]

@@ -3,7 +3,7 @@
 // choose which and how many; `make campaign` runs 500. A play that differs from 2.19 is compared with
 // 2.14, whose meaning some keep here (docs/reference/playbooks/ansible-differences.md).
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matchingVersion } from '../engine/playbook/random/both.ts'
 import { type Trial, trials } from '../engine/playbook/random/plays.ts'
 import { isCampaign, labSuite } from '../harness.ts'
@@ -24,7 +24,7 @@ const matches = async (trial: Trial) => (await matchingVersion(trial)) !== undef
 test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   const differing: number[] = []
   let earlier = 0
-  const all = fc.sample(trials, { seed: SEED, numRuns: COUNT })
+  const all = await fc.sample(trials, { seed: SEED, numRuns: COUNT })
   for (const [index, trial] of all.entries()) {
     const version = await matchingVersion(trial)
     if (version === '2.14') earlier += 1
@@ -35,14 +35,13 @@ test(`${COUNT} random plays mean the same to ansible-core`, async () => {
   process.stdout.write(`${said}${differing.length === 0 ? '' : `, not ${differing.join(', ')}`}\n`)
   reportCounts({ count: COUNT, earlier, failures: differing.length })
   if (share >= MIN_SHARE) return
-  // The first that differs is made as small as it can be and still differ.
-  const first = differing[0] ?? 0
-  const failure = await fc.check(fc.asyncProperty(trials, matches), {
+  // This fails on the first that differs, made as small as it can be.
+  await fc.assert(fc.property(trials, matches), {
     seed: SEED,
-    numRuns: first + 1,
-    skipAllAfterTimeLimit: 300_000,
+    numRuns: (differing[0] ?? 0) + 1,
+    plugins: [fc.interruptAfterTimeLimit(300_000)],
   })
-  assert.fail(`${said}; shrunk: ${JSON.stringify(failure.counterexample, null, 1)}`)
+  assert.fail(said)
 })
 
 test.run()

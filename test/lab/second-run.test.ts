@@ -78,7 +78,7 @@ function faultsOf(name: string, { check, first, second, theirFirst, theirSecond 
 }
 
 test(`check mode predicts ${COUNT} random tasks, and their second run changes nothing`, async () => {
-  const cases = drawCases(seed, COUNT)
+  const cases = await drawCases(seed, COUNT)
   const node = new CaseNode(lab)
   await node.reset(cases)
   // Each task comes twice, so the second sees check mode's model of the first.

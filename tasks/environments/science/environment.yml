@@ -2,7 +2,7 @@
 # file with `cluster-os env add --cpu-level 1`, and take `cluster-os env show --lock`.
 channels: [conda-forge]
 dependencies:
-  - python=3.12
+  - python=3.14
   - numpy
   - scipy
   - pandas

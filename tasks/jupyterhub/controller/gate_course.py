@@ -6,7 +6,7 @@ import json
 import secrets
 from base64 import b64encode
 from contextlib import suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -97,7 +97,7 @@ def course_page(student: Account, request: dict[str, str]) -> dict[str, Any]:
     due = deadlines(student, course) if page["assignments"] else {}
     for each in page["assignments"]:
         each["due_at"] = at = due.get(each["name"])
-        each["due"] = at and shown(datetime.fromtimestamp(at, timezone.utc))
+        each["due"] = at and shown(datetime.fromtimestamp(at, UTC))
     return dict(page)
 
 

@@ -3,7 +3,7 @@
 import re
 import time
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from cluster_os.system import run
 from cluster_os.times import in_local_zone, shown
@@ -50,7 +50,7 @@ def next_lessons() -> dict[str, str]:
     """By course, also one that has begun."""
     found: dict[str, str] = {}
     for each in periods():
-        start, end = (datetime.fromtimestamp(at, timezone.utc) for at in (each.start, each.end))
+        start, end = (datetime.fromtimestamp(at, UTC) for at in (each.start, each.end))
         found.setdefault(each.course, f"{shown(start)} until {in_local_zone(end):%H:%M}")
     return found
 

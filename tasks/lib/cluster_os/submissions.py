@@ -9,7 +9,7 @@ import pwd
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path, PurePosixPath
 
@@ -48,7 +48,7 @@ class Submission:
 def submission_at(path: Path) -> Submission:
     """ValueError: the folder's name is not NAME+TIME."""
     name, _, stamp = path.name.partition("+")
-    return Submission(name, datetime.strptime(stamp, STAMP).replace(tzinfo=timezone.utc), path)
+    return Submission(name, datetime.strptime(stamp, STAMP).replace(tzinfo=UTC), path)
 
 
 def folder_for(course: str, student: pwd.struct_passwd, is_own: bool = False) -> Path:

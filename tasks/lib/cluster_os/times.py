@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable
 from contextlib import suppress
-from datetime import datetime, time, timedelta, timezone, tzinfo
+from datetime import UTC, datetime, time, timedelta, timezone, tzinfo
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from .system import Failure
@@ -23,12 +23,12 @@ def local_zone() -> tzinfo:
         with open("/etc/localtime", "rb") as file:
             return ZoneInfo.from_file(file)
     except FileNotFoundError:
-        return timezone.utc
+        return UTC
 
 
 def in_local_zone(at: datetime) -> datetime:
     """A time without a zone is in UTC, as in nbgrader's grade book."""
-    return at.replace(tzinfo=at.tzinfo or timezone.utc).astimezone(local_zone())
+    return at.replace(tzinfo=at.tzinfo or UTC).astimezone(local_zone())
 
 
 def shown(at: datetime) -> str:
@@ -39,7 +39,7 @@ def shown(at: datetime) -> str:
 def zone_named(name: str) -> tzinfo | None:
     """Of abbreviations such as CEST, only those of the cluster's own zone are known."""
     if name.upper() in ("Z", "UTC", "GMT"):
-        return timezone.utc
+        return UTC
     with suppress(ZoneInfoNotFoundError, ValueError, OSError):
         return ZoneInfo(name)
     for month in (1, 7):
@@ -83,7 +83,7 @@ def parse_time(
     try:
         at = read(rest)
         at = at.replace(tzinfo=at.tzinfo or zone or default or local_zone(), fold=1)
-        utc = at.astimezone(timezone.utc)
+        utc = at.astimezone(UTC)
         exists = utc.astimezone(at.tzinfo).time() == at.time()
     except (ValueError, OverflowError):
         raise Failure(f"{text!r} is not a valid time; {EXAMPLES}") from None

@@ -1,4 +1,4 @@
-from datetime import timezone
+from datetime import UTC
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -53,8 +53,8 @@ def test_a_change_of_the_clocks_counts(text, utc, back):
 
 
 def test_only_a_time_without_a_zone_takes_the_default():
-    assert parse_time("2027-01-31 18:00", timezone.utc).hour == 18
-    assert parse_time("2027-01-31 18:00 +0100", timezone.utc).hour == 17
+    assert parse_time("2027-01-31 18:00", UTC).hour == 18
+    assert parse_time("2027-01-31 18:00 +0100", UTC).hour == 17
 
 
 @pytest.mark.parametrize(

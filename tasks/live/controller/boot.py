@@ -3,7 +3,7 @@
 import json
 import time
 from collections.abc import Iterator
-from datetime import datetime, timezone, tzinfo
+from datetime import UTC, datetime, tzinfo
 from pathlib import Path
 
 from cluster_os import live
@@ -31,7 +31,7 @@ def true_time(clock_s: float, devices: list[Values], zone: tzinfo, made_s: int) 
     With a flat battery the clock is before the stick was made, when its seed is not valid yet.
     """
     if OF_WINDOWS & set(file_systems(devices)):
-        clock_s = datetime.fromtimestamp(clock_s, timezone.utc).replace(tzinfo=zone).timestamp()
+        clock_s = datetime.fromtimestamp(clock_s, UTC).replace(tzinfo=zone).timestamp()
     return max(clock_s, made_s)
 
 

@@ -4,7 +4,7 @@ import json
 import math
 import os
 import time
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from cluster_os.selftest import Request, counted
@@ -113,7 +113,7 @@ def send_test() -> None:
         # A name of its own, so that it does not wait for an earlier test.
         "labels": {"alertname": f"Test {int(now)}"},
         "annotations": {"summary": "a test by cluster-os monitoring test"},
-        "endsAt": datetime.fromtimestamp(now + 60, timezone.utc).isoformat(),
+        "endsAt": datetime.fromtimestamp(now + 60, UTC).isoformat(),
     }
     fetch(node, ALERTMANAGER, "/api/v2/alerts", [alert], secret)
     print(f"{node.name} is sending a test alert; this takes about 10 s", flush=True)

@@ -6,7 +6,7 @@ import re
 import sqlite3
 import warnings
 from contextlib import suppress
-from datetime import datetime, timezone, tzinfo
+from datetime import UTC, datetime, tzinfo
 from pathlib import Path
 from typing import Any
 
@@ -33,7 +33,7 @@ def teachers_folder(course: str) -> Path:
 
 def in_book(at: datetime) -> datetime:
     """In UTC without a zone, as the grade book stores it."""
-    return at.astimezone(timezone.utc).replace(tzinfo=None)
+    return at.astimezone(UTC).replace(tzinfo=None)
 
 
 def read_any_spelling(text: str) -> datetime:
@@ -47,7 +47,7 @@ def read_any_spelling(text: str) -> datetime:
 
 def deadline_of(text: str, log: logging.Logger) -> datetime:
     """Of `--duedate`. nbgrader's own reader takes the offset +0100 for 100 seconds."""
-    due = parse_time(text, timezone.utc, read_any_spelling)
+    due = parse_time(text, UTC, read_any_spelling)
     rest, zone = split_zone(text)
     if zone is None and read_any_spelling(rest).tzinfo is None:
         log.warning("%r has no time zone, and is taken as UTC; add one, such as +0100", text)

@@ -3,7 +3,7 @@
 import json
 import pwd
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -40,7 +40,7 @@ class Result:
 
 
 def time_of(work: Work) -> datetime:
-    return datetime.fromtimestamp(work.changed_s, timezone.utc).replace(tzinfo=None)
+    return datetime.fromtimestamp(work.changed_s, UTC).replace(tzinfo=None)
 
 
 def folder_of(coursedir: Any, step: str, student: str, name: str) -> Path:

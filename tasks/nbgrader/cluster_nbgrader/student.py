@@ -11,7 +11,7 @@ import shutil
 import sqlite3
 from collections.abc import Callable
 from contextlib import closing, suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from cluster_os import submissions
@@ -147,7 +147,7 @@ def deadlines(request: Request) -> dict[str, float]:
 
     def seconds(text: str | None) -> float:
         """SQLAlchemy stores a duration as a time since 1970."""
-        return datetime.fromisoformat(text).replace(tzinfo=timezone.utc).timestamp() if text else 0
+        return datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() if text else 0
 
     return {name: seconds(due) + seconds(extension) for name, due, extension in rows}
 

@@ -12,7 +12,7 @@ import tempfile
 import threading
 from collections import defaultdict
 from contextlib import suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import IO
 
@@ -90,7 +90,7 @@ def store(course: str, student: pwd.struct_passwd, name: str, reader: IO[bytes])
         raise Failure("your hand-in folder is not on this node; try again in a minute")
     with tempfile.TemporaryFile(dir=STATE) as content:
         copy_bytes(reader, content, sum(sizes.values()))
-        stored = f"{name}+{datetime.now(timezone.utc):{submissions.STAMP}}"
+        stored = f"{name}+{datetime.now(UTC):{submissions.STAMP}}"
         content.seek(0)
         theirs, own = (submissions.folder_for(course, student, each) for each in (False, True))
         ensure_folder(hand_in.GROUPS / course, grp.getgrnam(course).gr_gid, 0o750)

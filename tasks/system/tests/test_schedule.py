@@ -1,4 +1,4 @@
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -9,12 +9,12 @@ from ..controller import schedule
 from ..controller.schedule import Run, earlier_by_name, earlier_by_rank, is_due, obstacle, rank_of
 
 
-def due_run(variables, now, zone=timezone.utc):
+def due_run(variables, now, zone=UTC):
     return schedule.due_run(WINDOW | variables, now, zone)
 
 
 def at(text):
-    return int(datetime.fromisoformat(text).replace(tzinfo=timezone.utc).timestamp())
+    return int(datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp())
 
 
 SUNDAY = at("2026-12-27 03:00")

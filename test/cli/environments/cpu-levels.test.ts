@@ -6,7 +6,7 @@ import { ROOT } from '../../../lab/site.ts'
 import { CACHE_HOME } from '../../../tooling/paths.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
-import { ensurePythonTools } from '../../python-tools.ts'
+import { ensurePythonTools, PYTHON } from '../../python-tools.ts'
 import { folderWith } from './projects.ts'
 
 const test = suite('cli/environments/cpu-levels', { campaign: true, timeoutMs: 900_000 })
@@ -20,7 +20,7 @@ async function solve(level: number, ...specs: string[]): Promise<string> {
   const words = ['-Bc', SOLVE, JSON.stringify(recipe), join(CACHE_HOME, 'cluster-os/environments')]
   const env = { ...process.env, PYTHONPATH: `${await ensurePythonTools()}:../lib` }
   const cwd = join(ROOT, 'tasks/environments')
-  const { stdout, stderr } = spawnSync('/usr/bin/python3', words, { cwd, env, encoding: 'utf8' })
+  const { stdout, stderr } = spawnSync(PYTHON, words, { cwd, env, encoding: 'utf8' })
   return stdout + stderr
 }
 

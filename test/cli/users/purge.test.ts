@@ -1,6 +1,6 @@
 // Which homes `user purge` would delete, after random histories of accounts that come and go.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Uids } from '../../../agent/src/cli/config/uids.ts'
 import type { RootShell } from '../../../agent/src/cli/remote/root-shell.ts'
 import { survey } from '../../../agent/src/cli/users/purge.ts'
@@ -98,6 +98,6 @@ async function check(changes: Change[], kept: number[][], names: string[]): Prom
 }
 
 test('exactly the homes of the named removed users go, unless a node has their account', () =>
-  fc.assert(fc.asyncProperty(CHANGES, KEPT, fc.subarray(NAMES), check), { seed, numRuns: 300 }))
+  fc.assert(fc.property(CHANGES, KEPT, fc.subarray(NAMES), check), { seed, numRuns: 300 }))
 
 test.run()

@@ -119,7 +119,7 @@ test('a transfer hashes a small slice in each turn of the event loop', () =>
     mock.method(Hash.prototype, 'update', function (this: Hash, bytes: Buffer) {
       if (inTurn === 0) setImmediate(() => (inTurn = 0))
       most = Math.max(most, (inTurn += bytes.length))
-      return Reflect.apply(update, this, [bytes]) as Hash
+      return update.call(this, bytes)
     })
     await add(first)
     await fetched(second)

@@ -111,7 +111,7 @@ test('a put that was broken off goes on where it was', async () => {
   while (readFileSync(part).length < 150 * KIB) await new Promise(setImmediate)
   broken.close()
   let from: unknown
-  for (let said = 'busy'; said === 'busy'; ) {
+  for (let said = 'busy'; said === 'busy';) {
     const again = other.open(ask)
     said = await again.answer.then(
       (head) => {

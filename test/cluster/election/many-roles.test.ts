@@ -21,7 +21,7 @@ const NAMES = Array.from({ length: MAX_ROLES }, (_, at) => `r${at}`.padEnd(32, '
 /** Runs for a while, and returns each role's holder. No role may ever have two. */
 function holdersAfter(world: ElectionWorld, forMs: number): (SimVoter | undefined)[] {
   const of = (role: string): SimVoter[] => world.nodes.filter((node) => world.holds(node, role))
-  for (const endMs = world.nowMs + forMs; world.nowMs < endMs; ) {
+  for (const endMs = world.nowMs + forMs; world.nowMs < endMs;) {
     world.run(world.nowMs + 100)
     for (const role of NAMES) assert.ok(of(role).length <= 1, `two hold ${role}`)
   }

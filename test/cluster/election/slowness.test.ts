@@ -26,7 +26,7 @@ function setRoundTrip(world: ElectionWorld, roundTripMs: number): void {
 
 /** Runs for a while, and checks the number of each role's holders every 50 ms. */
 function watch(world: ElectionWorld, forMs: number, allowed: readonly number[]): void {
-  for (const endMs = world.nowMs + forMs; world.nowMs < endMs; ) {
+  for (const endMs = world.nowMs + forMs; world.nowMs < endMs;) {
     world.run(world.nowMs + 50)
     for (const role of NAMES) {
       const { length } = holdersOf(world, role)
@@ -60,7 +60,7 @@ test('a late reply extends the lease from the time of its own request', () => {
   watch(world, 3000, [1])
   for (let step = 0; step < 100; step++) {
     watch(world, 50, [1])
-    const leftMs = (holder.election?.leaseUntilMs('slurm') ?? 0) - world.localMs(holder)
+    const leftMs: number = (holder.election?.leaseUntilMs('slurm') ?? 0) - world.localMs(holder)
     assert.ok(leftMs <= 2400 - 1200, `${leftMs} ms are left`)
   }
 })

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Replication } from '../../../agent/src/cluster/leader/replication.ts'
 import { MAX_SNAPSHOT_BYTES } from '../../../agent/src/cluster/leader/snapshots.ts'
 import { answerState, Standby } from '../../../agent/src/cluster/leader/standby.ts'
@@ -233,7 +233,7 @@ test('in any history of deaths, a new leader starts from the last state or waits
   ]
   const examples: [Period[]][] = [[idle]]
   const history = fc.array(PERIOD, { minLength: 2, maxLength: 6 })
-  return fc.assert(fc.asyncProperty(history, liveThrough), { seed, examples, numRuns: 40 })
+  return fc.assert(fc.property(history, liveThrough), { seed, examples, numRuns: 40 })
 })
 
 test.run()

@@ -1,6 +1,6 @@
 // fast-check generators for all statement bodies and messages, within the limits of
 // docs/reference/protocol.md.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isEdwardsKey, isMontgomeryKey } from '../../../agent/src/cluster/protocol/crypto/point.ts'
 import { VERDICTS } from '../../../agent/src/cluster/protocol/election.ts'
 import {

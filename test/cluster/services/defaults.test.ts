@@ -1,7 +1,7 @@
 // A setting has one default, whatever a cluster's first services or its age.
 import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { choicesOf } from '../../../agent/src/cli/operator/cluster.ts'
 import {
   OLD_MAX_ROLES,
@@ -56,16 +56,16 @@ test('the defaults are the safe ones, and what has been run', () => {
   })
 })
 
-test('every set of first services gives the same values', () => {
+test('every set of first services gives the same values', async () => {
   const property = fc.property(firstRoles, fc.boolean(), (roles, science) => {
     const services = created(roles, { science })
     assert.equal(migrated(ALL_ON, services, ''), ALL_ON)
     assert.deepEqual(effective(ALL_ON, services), DEFAULTS)
   })
-  fc.assert(property, { seed: 1, numRuns: 200, examples: [[[], true]] })
+  await fc.assert(property, { seed: 1, numRuns: 200, examples: [[[], true]] })
 })
 
-test('an upgraded cluster has the same values, and names k3s only if it has run that', () => {
+test('an upgraded cluster has the same values, and names k3s only if it has run that', async () => {
   const entries = ['kubernetes-upstream', 'environment-science', 'defaults-2', 'defaults-3']
   const stored = fc.constantFrom(
     '',
@@ -84,7 +84,7 @@ test('an upgraded cluster has the same values, and names k3s only if it has run 
     assert.deepEqual(effective(later, services), { ...DEFAULTS, kubernetes_distribution })
     assert.equal(migrated(later, services), later)
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { seed: 1, numRuns: 300 })
 })
 
 test('the backup of a cluster that ran k3s by default is recovered with k3s', () => {

@@ -34,7 +34,7 @@ export function runLoss({ seed, nodes, loss, nodeHours, options }: LossTrial): L
   const before = sentBytes(world)
   const seconds = (nodeHours * 3600) / nodes
   let falseDeaths = 0
-  for (const endMs = SETTLED_MS + seconds * 1000; world.nowMs < endMs; ) {
+  for (const endMs = SETTLED_MS + seconds * 1000; world.nowMs < endMs;) {
     world.observed.length = 0
     world.run(Math.min(world.nowMs + SLICE_MS, endMs))
     falseDeaths += deathsIn(world)

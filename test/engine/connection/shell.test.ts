@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { localTransport } from '../../../agent/src/engine/connection/local.ts'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { Shell } from '../../../agent/src/engine/connection/shell.ts'
@@ -102,7 +102,7 @@ test('a shell that goes away is unreachable, and the next task gets a new one', 
 })
 
 test('any text is one word for dash and for bash', async () => {
-  const texts = fc.sample(fc.string({ unit: 'binary', maxLength: 40 }), 60)
+  const texts = await fc.sample(fc.string({ unit: 'binary', maxLength: 40 }), { numRuns: 60 })
   for (const shell of ['/bin/sh', '/bin/bash']) {
     for (const text of texts.map((sample) => sample.replaceAll('\0', ''))) {
       const result = await host.exec({ shell, script: `printf %s ${quoteWord(text)}` })

@@ -14,7 +14,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { sealOf } from '../../../agent/src/engine/journal/encryption.ts'
 import { PendingHandlers } from '../../../agent/src/engine/journal/pending-handlers.ts'
 import { Runs } from '../../../agent/src/engine/journal/store.ts'
@@ -185,7 +185,7 @@ test('handlers that are owed are kept by host and play until they are paid', asy
   assert.deepEqual(readdirSync(join(folder, 'owed')), [])
 })
 
-test('every value comes back from a record as it was', () => {
+test('every value comes back from a record as it was', async () => {
   const scalar = fc.oneof(
     fc.string(),
     fc.integer(),
@@ -207,7 +207,7 @@ test('every value comes back from a record as it was', () => {
         .map((pairs) => new Map<Value, Value>(pairs)),
     ),
   }))
-  fc.assert(
+  await fc.assert(
     fc.property(value, (before) => {
       const after = fromExact(JSON.parse(JSON.stringify(toExact(before))) as Plain)
       assert.deepEqual(after, before)

@@ -2,7 +2,7 @@
 // twice. Method: random plays through the state machine, stopped after every effect. Finished tasks
 // are replayed from a record, and the others run again.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Item, Task } from '../../../agent/src/engine/playbook/model.ts'
 import type { Effect, Outcome, Status } from '../../../agent/src/engine/playbook/steps.ts'
 import { Iteration } from '../../../agent/src/engine/run/strategy/linear.ts'
@@ -135,8 +135,8 @@ function planOf(numbers: readonly number[], hostCount: number, taskCount: number
   }
 }
 
-test('stopped after any effect and resumed, a play ends the same and acts on nothing twice', () => {
-  fc.assert(
+test('stopped after any effect and resumed, a play ends the same and acts on nothing twice', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.nat(1000), { minLength: 97, maxLength: 97 }),
       fc.integer({ min: 1, max: 4 }),

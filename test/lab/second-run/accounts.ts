@@ -1,7 +1,7 @@
 // Random cases of user, group, authorized_key and known_hosts. Starting accounts are appended to
 // the system's files, which is much faster than useradd.
 import { createHmac } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { argsOf, fileWith, type Generator, merged, oneOf, type Scope, textOf } from './case.ts'
 
 const HASHES = ['a', 'b'].map((letter) => `$6$salt$${letter.repeat(86)}`)

@@ -1,6 +1,6 @@
 // A random case, and the parts that the generators share. Everything that case 12 owns has `case12`
 // in its name, so cases share a node and a playbook without touching each other.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 
 export const CASES_FOLDER = '/srv/cases'

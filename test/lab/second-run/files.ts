@@ -1,5 +1,5 @@
 // Random cases of file, copy, lineinfile and blockinfile.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   argsOf,
   fileWith,

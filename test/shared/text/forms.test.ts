@@ -1,7 +1,7 @@
 // Sizes, durations, addresses, code pages and package versions. Python gives the expected answers.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { table } from '../../../agent/src/cli/common/table.ts'
 import { decodeAs, encodeAs } from '../../../agent/src/shared/text/codecs.ts'
 import { durationMs, parseDuration } from '../../../agent/src/shared/text/duration.ts'
@@ -36,14 +36,14 @@ test('a duration may be in days or weeks, and a flag takes no zero', () => {
   assert.deepEqual(['0s', '2d'].map(parseDuration), [undefined, 172_800])
 })
 
-test('addresses are read and written as by Python, valid or not', () => {
+test('addresses are read and written as by Python, valid or not', async () => {
   const part = fc.constantFrom(
     ...'0 0 0 1 ffff AbC 00001 g 1.2.3.4 01.2.3.4 1.2.3'.split(' '),
     '',
     '',
   )
   const joined = fc.array(part, { maxLength: 9 }).map((parts) => parts.join(':'))
-  const texts = fc.sample(fc.oneof(joined, fc.ipV6(), fc.ipV4Extended()), {
+  const texts = await fc.sample(fc.oneof(joined, fc.ipV6(), fc.ipV4Extended()), {
     seed: 1,
     numRuns: 5000,
   })

@@ -1,6 +1,6 @@
 // Properties of Python's printing, order and slices that hold for every value.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { evaluate } from '../../../agent/src/engine/template/template.ts'
 import { compare, equals, repr, truth } from '../../../agent/src/shared/value/python.ts'
 import { float, type Value } from '../../../agent/src/shared/value/value.ts'
@@ -32,8 +32,8 @@ const values: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => ({
   ),
 })).value
 
-test('the repr of a value is an expression with the same value', () => {
-  fc.assert(
+test('the repr of a value is an expression with the same value', async () => {
+  await fc.assert(
     fc.property(values, (value) => {
       // An expression is refused when it seems to hold a template.
       fc.pre(!/\{\{[^]*\}\}/.test(repr(value)))
@@ -49,8 +49,8 @@ test('braces that open nothing are text in an expression', () => {
   assert.deepEqual(evaluate("{'{{': 0}", origin, contextOf({})), new Map([['{{', 0]]))
 })
 
-test('equal values have equal truth and the same repr', () => {
-  fc.assert(
+test('equal values have equal truth and the same repr', async () => {
+  await fc.assert(
     fc.property(values, values, (a, b) => {
       if (equals(a, b)) assert.equal(truth(a), truth(b))
       assert.ok(equals(a, a))
@@ -63,9 +63,9 @@ function points(text: string): number[] {
   return Array.from(text, (character) => character.codePointAt(0) ?? 0)
 }
 
-test('text is ordered by code points', () => {
+test('text is ordered by code points', async () => {
   const text = fc.string({ unit: 'binary' })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       assert.equal(compare(a, b), compare(points(a), points(b)))
     }),
@@ -90,10 +90,10 @@ function clamp(index: number, step: number, size: number): number {
   return step > 0 ? Math.min(Math.max(index, 0), size) : Math.min(Math.max(index, -1), size - 1)
 }
 
-test('slices pick what their definition names', () => {
+test('slices pick what their definition names', async () => {
   const bound = fc.integer({ min: -12, max: 12 })
   const step = fc.integer({ min: -4, max: 4 }).filter((value) => value !== 0)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(), { maxLength: 8 }), bound, bound, step, (list, a, b, c) => {
       const got = evaluate(`list[${a}:${b}:${c}]`, origin, contextOf({ list }))
       assert.deepEqual(got, sliceByDefinition(list, a, b, c))
@@ -102,9 +102,9 @@ test('slices pick what their definition names', () => {
   )
 })
 
-test('floor division and modulo fit together as in Python', () => {
+test('floor division and modulo fit together as in Python', async () => {
   const int = fc.integer({ min: -1000, max: 1000 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       int,
       int.filter((value) => value !== 0),

@@ -1,7 +1,7 @@
 // Goal: every node knows its place and every author's text its kind. Method: small texts whose
 // places can be counted by eye; generated values for the way there and back.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { toPlain } from '../../../agent/src/shared/value/plain-json.ts'
 import { Float, isDict, Template, type Value } from '../../../agent/src/shared/value/value.ts'
 import { dumpYaml } from '../../../agent/src/shared/yaml/dump.ts'
@@ -116,13 +116,13 @@ const { tree } = fc.letrec<{ tree: Value }>((tie) => ({
   ),
 }))
 
-test('what is written is read back, in every style', () => {
+test('what is written is read back, in every style', async () => {
   const style = fc.record({
     indent: fc.integer({ min: 2, max: 9 }),
     width: fc.integer({ min: 10, max: 100 }),
     flowStyle: fc.constantFrom(true, false, null),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(tree, style, (value, options) => {
       const text = dumpYaml(value, { ...options, sortKeys: false })
       const [node] = parseYaml(text, 'f.yml')

@@ -93,7 +93,7 @@ export class ArtifactStore {
   /** Writes into a partial file. Throws DiskError. */
   async write(part: OpenFile, bytes: Buffer, position: number): Promise<void> {
     try {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         at += (await part.write(bytes, at, bytes.length - at, position + at)).bytesWritten
       }
       const unflushed = (this.#unflushedBytes.get(part) ?? 0) + bytes.length

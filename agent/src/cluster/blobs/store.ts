@@ -242,7 +242,7 @@ async function readThrough(file: FileHandle, hash: Hash, most: number): Promise<
     return 0
   }
   const piece = Buffer.allocUnsafe(PIECE_BYTES)
-  for (let at = 0; at < size; ) {
+  for (let at = 0; at < size;) {
     const { bytesRead } = await file.read(piece, 0, PIECE_BYTES, at)
     if (bytesRead === 0) break
     hash.update(piece.subarray(0, bytesRead))

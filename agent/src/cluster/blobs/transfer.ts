@@ -114,7 +114,7 @@ async function sendFile(
   clock: Clock,
 ): Promise<void> {
   try {
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(PIECE_BYTES), {
         position: at,
       })

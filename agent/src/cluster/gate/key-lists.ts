@@ -87,7 +87,7 @@ function readBack(
 function parseAuthorized(line: string, program: string): Line | undefined {
   const options: string[] = []
   const option = /([a-z]+)(?:="((?:[^"\\]|\\.)*)")?([, ])/y
-  for (let end = ','; end === ','; ) {
+  for (let end = ','; end === ',';) {
     const [, name, value, after = ''] = option.exec(line) ?? []
     if (name === undefined) return undefined
     options.push(value === undefined ? name : `${name} ${value}`)

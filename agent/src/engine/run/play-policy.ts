@@ -85,7 +85,7 @@ export function batchesOf(
     batchSize(str(value), hosts.length, at),
   )
   const batches: string[][] = []
-  for (let start = 0; start < hosts.length; ) {
+  for (let start = 0; start < hosts.length;) {
     const size = sizes[Math.min(batches.length, sizes.length - 1)] ?? hosts.length
     batches.push(hosts.slice(start, start + size))
     start += size

@@ -38,7 +38,7 @@ export const disk: Disk = {
     return file
   },
   write: (file, bytes) => {
-    for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at)
+    for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at)
   },
   sync: (file) => fsyncSync(file),
   close: (file) => closeSync(file),
@@ -94,7 +94,7 @@ export function makePrivateFolder(path: string): void {
   const first = mkdirSync(whole, { recursive: true, mode: 0o700 })
   if (first === undefined) return
   const top = dirname(first)
-  for (let above = whole; above !== top; ) {
+  for (let above = whole; above !== top;) {
     above = dirname(above)
     disk.syncFolder(above)
   }

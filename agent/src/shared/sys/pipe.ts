@@ -32,6 +32,7 @@ export function connectProgram(command: string): PipedProgram {
   // With exec no shell is left to wait for the program, as OpenSSH does it.
   const shell = environment('SHELL') ?? '/bin/sh'
   const { input, output, ending } = streamProgram([shell, '-c', `exec ${command}`])
+  // @ts-expect-error Node's types lack the pair of streams that its documentation names.
   const socket = Duplex.from({ readable: input, writable: output })
   // The `close` event that follows signals the failure.
   socket.on('error', () => undefined)

@@ -2,11 +2,11 @@
 
 import re
 import subprocess
+import tomllib
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import tomllib
 from cluster_os.system import Refusal
 
 from ..common import without_credentials

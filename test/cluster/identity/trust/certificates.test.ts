@@ -2,7 +2,7 @@
 // make members store different ones. Method: competing certificates for one node, shuffled with a
 // fixed seed.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { makeCertificate, makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
 import type { TrustStore } from '../../../../agent/src/cluster/identity/trust/trust-store.ts'
@@ -184,30 +184,30 @@ const STORY: readonly AdmissionStatement[] = (() => {
 function settled(order: readonly AdmissionStatement[]): AdmissionStatement[] {
   const trustStore = trustStoreOf('watcher', [...base, a.certificate])
   assert.ok(trustStore.judge(a.id, NOW))
-  for (let before = ''; before !== held(trustStore).join(); ) {
+  for (let before = ''; before !== held(trustStore).join();) {
     before = held(trustStore).join()
     for (const statement of [...order, ...order]) trustStore.add(statement)
   }
   return [...trustStore.statements()]
 }
 
-function inAnyOrder(
+async function inAnyOrder(
   all: readonly AdmissionStatement[],
   check: (order: readonly AdmissionStatement[]) => void,
-): void {
+): Promise<void> {
   const orders = fc.shuffledSubarray([...all], { minLength: all.length })
-  fc.assert(fc.property(orders, check), { seed: 20_262, numRuns: 100 })
+  await fc.assert(fc.property(orders, check), { seed: 20_262, numRuns: 100 })
 }
 
-test('the same certificates are stored in every arrival order', () => {
+test('the same certificates are stored in every arrival order', async () => {
   const expected = digests(settled(STORY))
-  inAnyOrder(STORY, (order) => assert.deepEqual(digests(settled(order)), expected))
+  await inAnyOrder(STORY, (order) => assert.deepEqual(digests(settled(order)), expected))
 })
 
-test('a reloaded trust store has the same statements, in any order on disk', () => {
+test('a reloaded trust store has the same statements, in any order on disk', async () => {
   const kept = settled(STORY)
   // This node has checked no validity period but its own.
-  inAnyOrder(kept, (order) => assert.deepEqual(held(trustStoreOf('a', order)), digests(kept)))
+  await inAnyOrder(kept, (order) => assert.deepEqual(held(trustStoreOf('a', order)), digests(kept)))
 })
 
 test.run()

@@ -2,7 +2,7 @@
 // known keys, shuffled with a fixed seed.
 
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { makeCertificate, makeRevocation } from '../../../../agent/src/cluster/identity/issue.ts'
 import { publicKeyOf } from '../../../../agent/src/cluster/identity/keys.ts'
 import type { AdmissionStatement } from '../../../../agent/src/cluster/protocol/statement.ts'
@@ -385,7 +385,7 @@ function settled(order: readonly AdmissionStatement[]): unknown {
   const trustStore = trustStoreOf('watcher', [...base, a.certificate])
   assert.ok(trustStore.judge(a.id, NOW))
   const held = () => digests([...trustStore.statements()])
-  for (let before = ''; before !== held().join(); ) {
+  for (let before = ''; before !== held().join();) {
     before = held().join()
     for (const statement of order) trustStore.add(statement)
   }
@@ -400,10 +400,10 @@ function settled(order: readonly AdmissionStatement[]): unknown {
   return { held: held(), standings: [...ids].toSorted().map(of) }
 }
 
-test('the same statements give the same members in every order', () => {
+test('the same statements give the same members in every order', async () => {
   const expected = settled(STORY)
   const orders = fc.shuffledSubarray([...STORY], { minLength: STORY.length })
-  fc.assert(
+  await fc.assert(
     fc.property(orders, (order) => assert.deepEqual(settled(order), expected)),
     { seed: 20_261, numRuns: 60 },
   )

@@ -1,7 +1,7 @@
 // Goal: a counter is accepted once, in any order within the window, and never behind it. Method: a
 // table of cases, and fast-check inputs compared with a model that remembers every counter.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ReplayWindow } from '../../../../agent/src/cluster/protocol/crypto/replay-window.ts'
 import { suite } from '../../../harness.ts'
 import { seed } from '../../../seed.ts'
@@ -36,13 +36,13 @@ test('a million consecutive counters are all accepted', () => {
   }
 })
 
-test('the window agrees with a model that remembers every counter', () => {
+test('the window agrees with a model that remembers every counter', async () => {
   const step = fc.oneof(
     { weight: 8, arbitrary: fc.integer({ min: -1100, max: 40 }) },
     { weight: 1, arbitrary: fc.integer({ min: 900, max: 1200 }) },
     { weight: 1, arbitrary: fc.integer({ min: 0, max: 1_000_000 }) },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2 ** 31), fc.array(step, { maxLength: 300 }), (first, steps) => {
       const window = new ReplayWindow()
       const seen = new Set<number>()

@@ -2,7 +2,7 @@
 // roles), targeting (serial, run_once, delegate_to), what fails where, and which tags are asked
 // for. Each is plain YAML, so that ansible-core and we read the very same text. The cases in
 // docs/reference/playbooks/ansible-differences.md are excluded, each with a comment.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { condition, defined, host, type Json, loop, names, rarely, tag, task } from './tasks.ts'
 
 /** A playbook and the words of the command line. */

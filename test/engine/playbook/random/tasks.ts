@@ -1,5 +1,5 @@
 // Random tasks, with their actions and keywords.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BRINGING } from '../../../../agent/src/engine/playbook/builtin-actions.ts'
 
 /** Serialized as JSON, which is YAML too. */

@@ -2,7 +2,7 @@
 // fast they are. Method: the state machine is driven by hand for each rule, and by random plays and
 // random speeds for what must hold always.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { comparePaths, type Item, type Task } from '../../../../agent/src/engine/playbook/model.ts'
 import type { Effect, Outcome, Status } from '../../../../agent/src/engine/playbook/steps.ts'
 import { Iteration } from '../../../../agent/src/engine/run/strategy/linear.ts'
@@ -282,9 +282,9 @@ test('what a host did ahead of the end of a play is dropped', () => {
   assert.ok(!reported.some((word) => word.includes(':y:')))
 })
 
-test('reports keep the order of the play, and nobody acts before all have come there', () => {
+test('reports keep the order of the play, and nobody acts before all have come there', async () => {
   const statuses: readonly Status[] = ['ok', 'changed', 'skipped', 'failed']
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5 }),
       fc.integer({ min: 1, max: 8 }),

@@ -40,8 +40,7 @@ export type NotAccepted =
 
 /** `dropped` lists the statements that the new one evicted. */
 export type Verdict =
-  | { readonly kind: 'new'; readonly dropped: readonly ChainStatement[] }
-  | NotAccepted
+  { readonly kind: 'new'; readonly dropped: readonly ChainStatement[] } | NotAccepted
 
 /** Trust store state that decides which chains are preferred. Empty when verifying a file. */
 export interface TrustContext {
@@ -57,10 +56,7 @@ const NOBODY: TrustContext = {
 }
 
 export type ChainStatement =
-  | OperatorStatement
-  | DelegationStatement
-  | CertificateStatement
-  | RotationStatement
+  OperatorStatement | DelegationStatement | CertificateStatement | RotationStatement
 
 const NEW: Verdict = { kind: 'new', dropped: [] }
 /** Needs no eviction: only the root key can fill this, and a stolen root key is fatal anyway. */

@@ -5,8 +5,7 @@ import { type Chains, missing, type NotAccepted, refused } from './chains.ts'
 import type { Revocations } from './revocations.ts'
 
 export type Ordered =
-  | { readonly kind: 'new'; readonly dropped: readonly ConfigStatement[] }
-  | NotAccepted
+  { readonly kind: 'new'; readonly dropped: readonly ConfigStatement[] } | NotAccepted
 
 export class OperatorStatements {
   readonly #chains: Chains

@@ -359,7 +359,7 @@ export class TrustStore {
    */
   #recompute(): AdmissionStatement[] {
     const dropped: AdmissionStatement[] = []
-    for (let before = -1; dropped.length > before; ) {
+    for (let before = -1; dropped.length > before;) {
       before = dropped.length
       this.#admitted.clear()
       for (const id of this.#credentials.judged()) this.#spread(id)

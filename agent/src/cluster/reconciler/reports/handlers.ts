@@ -98,7 +98,7 @@ async function showReport({ ask, lane }: Call, { files }: ReportsPort): Promise<
   const file = await openToRead(path)
   try {
     lane.begin({ bytes })
-    for (let position = from; position < bytes; ) {
+    for (let position = from; position < bytes;) {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(PIECE_BYTES), { position })
       if (bytesRead === 0) return
       position += bytesRead

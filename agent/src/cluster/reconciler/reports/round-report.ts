@@ -81,7 +81,7 @@ export function openReport(
   }
   const keepAtOthers = async (): Promise<void> => {
     const others = members.filter((node) => node !== begin.coordinator)
-    for (let count = 0; count < COPIES && others.length > 0; ) {
+    for (let count = 0; count < COPIES && others.length > 0;) {
       if (await keepAt(others.shift() as NodeId)) count += 1
     }
   }

@@ -83,7 +83,7 @@ async function surveyAll(
   const survey = host.isOverlay ? walk : ask
   let roots: string[] = []
   const surveys: Survey[] = []
-  for (let next = [await realPath(host, folder)]; next.length > 0; ) {
+  for (let next = [await realPath(host, folder)]; next.length > 0;) {
     const found = await survey(host, next, isFollowed, times)
     surveys.push(found)
     roots = [...roots, ...next]

@@ -135,7 +135,7 @@ function merge(input: Value): Value {
     (a, b) =>
       a.version - b.version || Number(a.value - b.value > 0n) * 2 - 1 || a.prefix - b.prefix,
   )
-  for (let wasJoined = true; wasJoined; ) {
+  for (let wasJoined = true; wasJoined;) {
     wasJoined = false
     const kept: typeof networks = []
     for (const network of networks) {

@@ -38,7 +38,7 @@ export function translate(body: string, flags: string): string {
   const outer: string[] = []
   let active = flags
   let source = ''
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     TOKEN.lastIndex = at
     const [token = '', quantifier] = TOKEN.exec(body) ?? []
     at += token.length
