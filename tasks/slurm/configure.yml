@@ -68,14 +68,13 @@
   notify: Restart slurmd
 
 # Release 1.1 switched the private folders off in slurm.conf. In a cluster controller/private_tmp.py
-# does this, before the leader's play can switch the plugin on.
+# does this too, as the leader's play may come first.
 - name: Keep the common /tmp for jobs that started without the plugin
   shell:
     cmd: grep -qi ^JobContainerType slurm.conf || echo BasePath=none >node-job_container.conf
     chdir: /etc/slurm
     creates: /etc/slurm/node-job_container.next
     removes: /etc/slurm/slurm.conf
-  when: not slurm_is_cluster
 
 # A job can start no step once its node's setting has changed. `node-sync` moves this file in place
 # when the node is idle.

@@ -14,6 +14,7 @@ slurm_program_files:
   - lib/cluster_os/launch.py
   - lib/cluster_os/system.py
   - slurm/controller/__init__.py
+  - slurm/controller/private_tmp.py
   - slurm/controller/slurm.py
   - slurm/controller/verbs/__init__.py
   - slurm/controller/verbs/holds.py

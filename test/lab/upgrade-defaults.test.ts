@@ -53,6 +53,7 @@ test('the upgrade closes the port, and keeps the distribution', async () => {
 
 test('the idle node gives jobs their own /tmp at once, and the busy one after its job', async () => {
   await until('node1 has changed', () => hasOwnTmp('node1'))
+  assert.equal(await lab.nodes[1].read(`cat /tmp/job-${job}.out`), '')
   await untilState(lab.node, job, 'RUNNING')
   await release(lab.nodes, 'upgraded')
   await untilState(lab.node, job, 'COMPLETED')

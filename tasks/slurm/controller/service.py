@@ -12,9 +12,8 @@ from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
 
-from . import cpus, ends, fill_guard, job_processes, leftovers, slurm, watch
+from . import cpus, ends, fill_guard, job_processes, leftovers, private_tmp, slurm, watch
 from .members import AbsentNodes, Registration
-from .private_tmp import keep_common_tmp
 from .recovery import BY_SLURM, Recovery, resume_command
 from .rooms import Rooms
 from .saver import Saver
@@ -65,7 +64,6 @@ class Slurm(Controller):
     max_retry_s = 5
 
     def __init__(self) -> None:
-        keep_common_tmp(ETC)
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
         self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
@@ -86,6 +84,7 @@ class Slurm(Controller):
         self.poll(view)
         # A full disk must not stop the checks below.
         with suppress(OSError):
+            private_tmp.keep_common()
             self.rooms.keep_awake(view)
             cpus.write(ETC, view)
         self.guard.follow(guarded_folders())
@@ -151,7 +150,7 @@ class Slurm(Controller):
         features = {each: read_text(each) for each in ETC.glob("features.d/*")}
         started = [invocation(f"{unit}.service") for unit in UNITS] + controllers_of(view)
         role = view.revision, view.paused
-        can_resize = RESIZING.exists() and not slurm.has_jobs()
+        can_resize = RESIZING.exists() and not slurm.has_jobs() and not private_tmp.lacks_plugin()
         return role, marks, started, features, self.silent_mounts(), SLEPT.exists(), can_resize
 
     def silent_mounts(self) -> list[str]:

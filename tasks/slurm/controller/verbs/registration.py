@@ -8,16 +8,14 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from cluster_os.system import Failure, log, read_text, run, succeeds, write_file
+from cluster_os.system import Failure, log, read_text, run, succeeds
 
+from .. import private_tmp
 from ..slurm import ASLEEP, DRAINED, RESIZING, SYNCED, ask_in_seconds
 from .node import Shown, items_of, show_node, update
 
 FEATURES = Path("/etc/slurm/features.d")
 SERVED_CONF = Path("/run/slurm/conf")
-# The settings for the jobs' private folders, and those for when the node is idle.
-CONTAINER = Path("/etc/slurm/node-job_container.conf")
-NEXT_CONTAINER = CONTAINER.with_suffix(".next")
 
 
 def has_its_size(node: Shown, own: Mapping[str, str], tmp_mb: int) -> bool:
@@ -30,10 +28,6 @@ def has_its_size(node: Shown, own: Mapping[str, str], tmp_mb: int) -> bool:
     )
 
 
-def has_its_settings() -> bool:
-    return not NEXT_CONTAINER.exists() or read_text(NEXT_CONTAINER) == read_text(CONTAINER)
-
-
 def restart_slurmd() -> None:
     run("systemctl", "restart", "--no-block", "slurmd")
 
@@ -44,8 +38,7 @@ def register_again(name: str) -> None:
     reason = read_text(DRAINED).rstrip("\n")
     if not succeeds("scontrol", "delete", f"NodeName={name}"):
         raise Failure("the size or the settings have changed: waiting for the jobs here to end")
-    if not has_its_settings():
-        write_file(CONTAINER, read_text(NEXT_CONTAINER), 0o644)
+    private_tmp.switch()
     restart_slurmd()
     for _ in range(300 if reason else 0):
         with suppress(Failure):
@@ -118,10 +111,13 @@ def sync(name: str) -> None:
     if not SYNCED.exists():
         report_lost_jobs(name)
     disk = os.statvfs(os.environ["NODE_TMP"])
-    if has_its_size(node, os.environ, disk.f_blocks * disk.f_frsize >> 20) and has_its_settings():
+    tmp_mb = disk.f_blocks * disk.f_frsize >> 20
+    if has_its_size(node, os.environ, tmp_mb) and private_tmp.is_current():
         RESIZING.unlink(missing_ok=True)
         return sync_features(node)
     try:
+        if private_tmp.lacks_plugin():
+            raise Failure("the settings have changed: waiting for the leader to take them")
         register_again(name)
     except Failure as error:
         print(error, file=sys.stderr)
