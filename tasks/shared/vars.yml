@@ -14,7 +14,7 @@ shared_handouts: /etc/{{ shared_unit }}-handouts.gitconfig
 shared_is_nfs: "{{ role_settings.shared_nfs != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
 shared_has_leases: "{{ role_settings.shared_folder_leases and not shared_is_nfs }}"
-shared_compiler: "{{ ['gcc', 'libc6-dev'] if shared_has_leases else [] }}"
+shared_compiler: "{{ [] if shared_is_nfs else ['gcc', 'libc6-dev'] }}"
 shared_machine: "{{ shared_inspected.stdout | from_json }}"
 
 # They keep the nodes' views of a file the same: docs/development/decisions/0029-coherent-homes.md.

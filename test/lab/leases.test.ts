@@ -51,6 +51,9 @@ async function between(first: string, second: string, kind: Kind): Promise<strin
   return withWorkers([worker('demo', first), worker('demo', second), worker('root', first)], kind)
 }
 
+const python = (name: string, ...paths: string[]): Promise<string> =>
+  node.read(`python3 /root/coherence/${name} ${paths.join(' ')}`)
+
 /** How many calls of this kind the servers answer while the script runs. */
 async function callsDuring(script: string, call: string): Promise<number> {
   const profile = await node.read(`gluster volume profile v info clear >/dev/null && ${script}
@@ -62,13 +65,16 @@ async function callsDuring(script: string, call: string): Promise<number> {
 test.before(async () => {
   started = await startNodes(1, { base: SERVICES_BASE })
   node = started.nodes[0] as TestNode
-  for (const folder of [ROLE, join(ROOT, 'tasks/lib')])
+  for (const folder of [ROLE, join(ROOT, 'tasks/lib'), join(import.meta.dirname, 'coherence')])
     await $`docker cp ${folder} ${node.container}:/root`
   await node.read(VOLUME)
   await node.read(`${GCC} -o /root/waits.so && ${GCC} -DWAIT_MS=0 -o /root/hasty.so`)
   await mount('one', '/root/waits.so')
   await mount('two', '/root/waits.so')
   await mount('hasty', '/root/hasty.so')
+  await node.read(
+    `set -f; mkdir /mnt/plain; glusterfs --volfile-id=v -s node1 ${FLAGS.join(' ')} /mnt/plain`,
+  )
   await node.read('gluster volume profile v start')
 })
 
@@ -102,6 +108,19 @@ test('a mount caches folders only while its permission lasts', async () => {
   const expired = await callsDuring(stats, 'LOOKUP')
   await node.read('echo 999999999 >/run/two/lease-until')
   assert.ok(cached > 0 && 2 * cached < expired, `${cached} and ${expired} lookups`)
+})
+
+test('lines that two mounts append arrive whole, up to 120 KiB', async () => {
+  assert.notEqual(await python('appends.py', '/mnt/plain/torn', '/mnt/two/torn'), 'whole')
+  assert.equal(await python('appends.py', '/mnt/one/lines', '/mnt/two/lines'), 'whole')
+})
+
+test('SQLite in WAL mode works on one mount at a time, and gives the other an error', async () => {
+  assert.equal(await python('wal.py', '/mnt/one/wal.db', '/mnt/two/wal.db'), 'ok')
+})
+
+test('a process that has lost its lock cannot write on', async () => {
+  assert.equal(await python('lost_lock.py', '/mnt/one/locked', '/mnt/two/locked'), 'refused')
 })
 
 test('the sanitizers have found nothing, and the analyzer of gcc finds nothing', async () => {

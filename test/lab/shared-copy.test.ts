@@ -56,8 +56,8 @@ test('its files survive the death of a server, which catches up on return', asyn
 })
 
 const PERMISSION = '/run/cluster-os-scratch/lease-until'
-const HAS_LIBRARY =
-  'grep -z ^LD_PRELOAD= /proc/$(systemctl show -P MainPID cluster-os-scratch)/environ'
+const HAS_LEASES =
+  'grep -z ^CLUSTER_OS_LEASES= /proc/$(systemctl show -P MainPID cluster-os-scratch)/environ'
 
 async function assertShared(word: string): Promise<void> {
   await untilThere(three, `mountpoint /scratch && echo ${word} > /scratch/public/word`)
@@ -77,7 +77,7 @@ test('a node that cannot compile the library mounts without it, and no node cach
 test('a setting switches the folder leases off', async () => {
   await operator.operated('config set roles.scratch.vars.shared_folder_leases false')
   for (const node of [one, two, three]) {
-    await untilThere(node, `test ! -e ${PERMISSION} && mountpoint /scratch && ! ${HAS_LIBRARY}`)
+    await untilThere(node, `test ! -e ${PERMISSION} && mountpoint /scratch && ! ${HAS_LEASES}`)
   }
   await assertShared('off')
   assert.doesNotMatch(await one.read('cluster-os status'), /small files are slow/)

@@ -30,6 +30,8 @@ OPTIONS = {
     "network.ping-timeout": "10",
     # Also with two copies, which could otherwise diverge.
     "cluster.quorum-type": "auto",
+    # A mount that has lost its locks with its connections gives errors for those open files.
+    "client.strict-locks": "on",
     # Bricks accept privileged source ports only.
     "server.allow-insecure": "off",
     "client.bind-insecure": "off",

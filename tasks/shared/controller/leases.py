@@ -16,7 +16,7 @@ from cluster_os.view import View as AgentView
 from .system import PROGRAM, RUN, STATE, read_object, write_json
 
 SOURCES = PROGRAM.with_name("native")
-# WAIT_MS of leases.c. A mount that waits for less does not cover this release's leases.
+# WAIT_MS of filter.h. A mount that waits for less does not cover this release's leases.
 WAIT_MS = 300
 # The published value: how long the node's mount waits, or None on a node that cannot mount.
 KEY = "folder_wait_ms"
@@ -57,17 +57,18 @@ def build() -> None:
         write_file(BUILD_ERROR, str(error))
 
 
-def mount_variables(is_wanted: bool) -> str:
+def mount_variables(has_leases: bool) -> str:
     """Lines for the environment of the mount."""
-    has_library = is_wanted and library().exists()
-    return f"LD_PRELOAD={library()}\nCLUSTER_OS_LEASES={RUN}\n" if has_library else ""
+    if not library().exists():
+        return ""
+    return f"LD_PRELOAD={library()}\n" + f"CLUSTER_OS_LEASES={RUN}\n" * has_leases
 
 
-def needs_remount(is_wanted: bool, pid: str) -> bool:
-    """Whether the running mount has another library than the next one would have."""
+def needs_remount(has_leases: bool, pid: str) -> bool:
+    """Whether the running mount has another library or setting than the next one would have."""
     variables = read_text(Path("/proc", pid, "environ")).split("\0")
-    running = [each for each in variables if each.startswith("LD_PRELOAD=")]
-    return variables != [""] and running != mount_variables(is_wanted).splitlines()[:1]
+    running = {each for each in variables if each.startswith(("LD_PRELOAD=", "CLUSTER_OS_LEASES="))}
+    return variables != [""] and running != set(mount_variables(has_leases).splitlines())
 
 
 def own_wait_ms(pid: str) -> int:
@@ -121,3 +122,11 @@ def note(pid: str, others: list[Node], is_actor: bool) -> str:
     named = [each.name for each in others if is_actor or not (each.is_up or each.values)]
     listed = ", ".join(named[:5]) + (f" and {len(named) - 5} more" if len(named) > 5 else "")
     return listed and f"small files are slow until folder leases work on {listed}"
+
+
+def warnings() -> list[dict[str, str]]:
+    """Without the library, the mount lacks more than speed."""
+    if library().exists() or not BUILD_ERROR.exists():
+        return []
+    what = "NODE: its library could not be compiled, so appends and SQLite's WAL are not protected"
+    return [{"what": what, "fix": "install gcc and libc6-dev there; it tries again by itself"}]

@@ -22,10 +22,22 @@ def partner_of(view: View, state: NodeState) -> str:
     return others[0] if len(servers) == COPIES and len(others) == 1 else ""
 
 
+def why_unreadable(view: View) -> str:
+    """For every node, as all mounts read from the same servers."""
+    for address in filter(view.is_up, view.nodes):
+        report = view.report(address)
+        if report.unreadable and report.volume:
+            if absent := [each for each in report.volume.servers if not view.is_up(each)]:
+                return f"some files cannot be opened: switch on {view.names(absent)}"
+    return ""
+
+
 class Partner:
     def __init__(self) -> None:
         # For the status.
         self.note = ""
+        # Published: the catch-up has left files that only the third server can repair.
+        self.is_incomplete = False
         # The partner that has all names. It misses no more, as a change needs both of the two.
         self._done = ""
         self._other = ""
@@ -55,6 +67,7 @@ class Partner:
         other = self._other = partner_of(view, state)
         if not other:
             self.note, self._done, self._retry_at, self._retry_s = "", "", 0, FIRST_RETRY_S
+            self.is_incomplete = False
             return
         if other != self._done and time.monotonic() >= self._retry_at:
             name = view.names([other])
@@ -72,9 +85,11 @@ class Partner:
             log(self.note)
             self._retry_at = time.monotonic() + self._retry_s
             self._retry_s = min(2 * self._retry_s, MAX_RETRY_S)
+            self.is_incomplete = self._retry_s == MAX_RETRY_S
         else:
             self._done, self._retry_s = other, FIRST_RETRY_S
             missing = "some files cannot be opened until the third server is back"
             self.note = f"{missing} (folders: {count})" if count else ""
+            self.is_incomplete = count > 0
         self._is_running = False
         wake()

@@ -64,6 +64,7 @@ class Protection:
         return {
             **({"stalled": True} if is_stalled else {}),
             **({"holds": list(holds)} if (holds := self.heal.holds.result) else {}),
+            **({"unreadable": True} if self.partner.is_incomplete else {}),
             "sent_to": self.partner.sent_to,
             "full": self.space.is_full,
             "large_homes": self._homes.above(view.home_limit) if state.is_actor else {},

@@ -9,6 +9,7 @@ from cluster_os.view import Node
 
 from . import decide, gluster, group_folders, homes, leases, units
 from .node import MOVING, NodeState, brick_folder, lacks_disk, overdue_servers, read_state
+from .partner import why_unreadable
 from .protection import Protection
 from .space import listed
 from .system import MOUNT, NAME, is_active, read_object, wait_until
@@ -149,6 +150,8 @@ def published(
     if units.is_outdated(view):
         values["outdated"] = True
         values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
+    if unprotected := leases.warnings():
+        values.setdefault("protection", {"warnings": []})["warnings"] += unprotected
     notes = [volume_status(view, state, health), protection.heal.note.result, *home_notes(view)]
     notes.append(protection.partner.note)
     if view.folder_leases:
@@ -194,6 +197,8 @@ def why_not_ready(view: View) -> str:
         return f"{MOUNT} is not mounted; see: journalctl -u {units.MOUNT_UNIT}"
     if not units.answers():
         return f"{MOUNT} does not answer"
+    if reason := why_unreadable(view):
+        return reason
     if not homes.are_set_up(view, units.mounted_source()):
         if homes.is_advancing():
             raise Waiting("making the homes")

@@ -63,6 +63,8 @@ class Shared(Controller):
             partner.update(view, read_state(view))
         if reason := reason or report.why_not_ready(view):
             raise Failure(reason)
+        if partner.is_incomplete:
+            raise Failure(partner.note)
         if partner.is_busy and not cluster.paused:
             raise Waiting(partner.note)
         if (awaited := partner.awaited(view)) and not cluster.paused:

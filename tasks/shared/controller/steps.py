@@ -119,7 +119,7 @@ def needs_remount(view: View) -> bool:
 
 
 def mount_steps(view: View, volume: Volume | None) -> Iterator[Step]:
-    if view.folder_leases and leases.is_build_due():
+    if not view.nfs and leases.is_build_due():
         yield "compile the library of the mount", leases.build
     settings = units.mount_settings(view, volume)
     if not settings:

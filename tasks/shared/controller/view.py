@@ -71,6 +71,8 @@ class Report:
     sent_to: tuple[str, ...] | None = None
     # From the actor: the heal makes no progress. See gfid_links.py.
     stalled: bool = False
+    # With one server away, some files cannot be opened. See partner.py.
+    unreadable: bool = False
 
 
 @dataclass(frozen=True)
@@ -176,6 +178,7 @@ def report_of(value: object, own: str) -> Report | None:
         size_of(value.get("holds")),
         addresses_of(value["sent_to"], own) if "sent_to" in value else None,
         value.get("stalled") is True,
+        value.get("unreadable") is True,
     )
 
 

@@ -61,7 +61,7 @@ def test_only_the_running_mount_can_say_that_it_waits():
 
 
 def test_the_controller_and_the_library_agree_on_the_wait():
-    source = (leases.SOURCES / "leases.c").read_text()
+    source = (leases.SOURCES / "filter.h").read_text()
     assert re.findall(r"#define WAIT_MS (\d+)", source) == [str(leases.WAIT_MS)]
 
 
@@ -75,10 +75,10 @@ def test_without_a_compiler_the_mount_has_no_library_and_status_says_why(monkeyp
     assert "could not be compiled: gcc: No such file" in leases.note(str(os.getpid()), [], False)
 
 
-def test_a_mount_from_before_the_library_is_replaced_unless_the_setting_is_off():
+def test_a_mount_from_before_the_library_is_replaced_whatever_the_setting():
     leases.library().touch()
     pid = str(os.getpid())
-    assert (leases.needs_remount(True, pid), leases.needs_remount(False, pid)) == (True, False)
+    assert (leases.needs_remount(True, pid), leases.needs_remount(False, pid)) == (True, True)
     assert "mounted again when no job" in leases.note(pid, [], False)
 
 
