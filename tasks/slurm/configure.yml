@@ -18,7 +18,7 @@
   loop: ['', lib, lib/cluster_os, slurm, slurm/controller, slurm/controller/verbs]
 
 - name: Install its modules
-  copy: {src: "../{{ item }}", dest: "/usr/local/lib/cluster-os-slurm/{{ item }}", mode: '0755'}
+  copy: {src: "../{{ item }}", dest: "/usr/local/lib/cluster-os-slurm/{{ item }}", mode: '0755'} # noqa no-relative-paths
   loop: "{{ slurm_program_files }}"
 
 - name: Install the program behind the units

@@ -1,6 +1,5 @@
 import json
 import shlex
-import sys
 
 import pytest
 from cluster_os.system import Failure, run, write_file
@@ -8,7 +7,8 @@ from cluster_os.system import Failure, run, write_file
 from ..controller.settings import MANIFEST, STAGING
 from .machine import DISK, HOME, OTHER, ROLE, ROOT, SHARED, USER, Machine, by_hand, new_disk, sh
 
-ODD = f"{sys.executable} -Ic {shlex.quote((ROLE / 'tests/odd_files.py').read_text())}"
+# The system's Python, as users may not reach the one that runs the tests.
+ODD = f"/usr/bin/python3 -Ic {shlex.quote((ROLE / 'tests/odd_files.py').read_text())}"
 HASHES = "find . -type f -exec sha256sum {} + -printf '%p %m %U\\n' -o -type l -print | sort"
 
 

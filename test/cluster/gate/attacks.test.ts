@@ -144,7 +144,8 @@ test('a member gets no files by sftp', async () => {
 test("a member's environment variables do not reach the relay", async () => {
   const client = await connectAs(member, guarded.get('sshd') as TestGate)
   const env = { PERL5OPT: `-Mwarnings;system("touch\\t${pwned}")`, ENV: pwned, BASH_ENV: pwned }
-  await said(await asked((done) => client.exec('gate', { env }, done)))
+  const starting = asked((done) => client.exec('gate', { env }, done))
+  await assert.rejects(starting, /Unable to set environment/)
   client.end()
   assert.equal(existsSync(pwned), false)
 })

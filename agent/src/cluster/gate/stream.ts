@@ -145,6 +145,15 @@ export class GateStream extends Duplex {
     return bytes > 0 && this.#canSend <= WINDOW_BYTES
   }
 
+  /** Node's own also destroys a stream that was read to its end, so that no answer could follow. */
+  override async *[Symbol.asyncIterator](): AsyncGenerator<Buffer, undefined> {
+    try {
+      yield* this.iterator({ destroyOnReturn: false })
+    } finally {
+      if (!this.readableEnded) this.destroy()
+    }
+  }
+
   override _read(): void {
     this.#isFull = false
     this.#giveCredit()
