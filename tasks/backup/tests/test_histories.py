@@ -59,6 +59,9 @@ def test_a_recovery_neither_takes_nor_passes_over_an_incomplete_backup_unasked(b
         found = chosen(backups, "")
     assert found == (backups[-1] if backups and backups[-1].complete else None)
     assert [chosen(backups, each.id[:8]) for each in backups] == backups
+    for each in backups:
+        with suppress(Failure):
+            assert chosen(backups, f"{each.time:%F}").complete
 
 
 CONTENTS = st.sampled_from([b"", b"draft", b"thesis" * 300, bytes(2**16) + b"end", bytes(2**17)])
