@@ -14,6 +14,9 @@
 - name: Apply the rules for devices
   shell: udevadm control --reload && udevadm trigger --subsystem-match=kfd --subsystem-match=drm || true
 
+- name: Restart slurmctld
+  command: systemctl try-restart slurmctld.service # noqa command-instead-of-module
+
 - name: Reconfigure SLURM
   command: /usr/local/sbin/cluster-os-slurm reconfigure
   when: slurm_is_controller

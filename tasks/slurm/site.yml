@@ -12,6 +12,7 @@
     - import_tasks: install.yml
     - import_tasks: sleep.yml
     - import_tasks: configure.yml
+    - import_tasks: commits.yml
     - import_tasks: machine.yml
     - import_tasks: ssh-access.yml
     - import_tasks: start.yml

@@ -4,15 +4,13 @@ import { labSuite } from '../harness.ts'
 import { bringBack, leaderOf, startBy, surviveDeath } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { selftest, untilHealthy } from './health.ts'
-import { assertStartedOnce, heldBy, release, submit, untilState } from './jobs.ts'
+import { submit, untilState } from './jobs.ts'
 import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/deaths', { campaign: true, timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
 const ROLES = ['slurm', 'accounting', 'kubernetes', 'jupyterhub', 'shared']
 const COUNT = Number(process.env['COUNT']) || 10
-
-const twice = (id = '') => `test "$(grep -cx ${id} /tmp/starts)" = 2`
 
 test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
@@ -26,66 +24,6 @@ for (let round = 0; round < COUNT; round++) {
   test(`death ${round + 1}, of the leader of ${role}: no job elsewhere is disturbed`, async () =>
     surviveDeath(lab, await leaderOf(lab, role), round))
 }
-
-test('a job whose start the successor has missed runs again once, and not twice at a time', async () => {
-  const leader = await leaderOf(lab, 'slurm')
-  const [first, second] = lab.othersOf(leader)
-  const name = `missed-${Date.now()}`
-  const spool = '/var/lib/cluster-os/state/services/slurm'
-  // A second copy finds the lock taken.
-  const script = `exec 9>/tmp/${name}.lock; flock -n 9 || exit; ${heldBy(name)}`
-  const ids = [
-    await submit(first, script, `--hold --nodelist ${first.name}`),
-    await submit(second, script, `--hold --nodelist ${second.name}`),
-  ]
-  const begin = 'StartTime=now+25'
-  await leader.read(`for id in ${ids.join(' ')}; do
-    scontrol update JobId=$id ${begin}; scontrol release $id; done; sleep 12
-    until mkdir ${spool}/taking; do sleep 0.1; done`)
-  for (const id of ids) await untilState(first, id, 'RUNNING')
-  await untilThere(second, `grep -qx ${ids[1]} /tmp/starts`)
-  await lab.cluster.kill(leader)
-  try {
-    await untilThere(first, twice(ids[0]))
-    await untilThere(second, twice(ids[1]))
-    await release([first, second], name)
-    for (const id of ids) await untilState(first, id, 'COMPLETED')
-    await first.read(twice(ids[0]))
-    await second.read(twice(ids[1]))
-    const successor = await lab.cluster.leaderOf('slurm')
-    const journal = await successor.read('journalctl -u slurmctld -I -o cat')
-    assert.doesNotMatch(journal, /Duplicate jobid/)
-  } finally {
-    await bringBack(lab, leader)
-    await leader.sh(`rmdir ${spool}/taking`)
-  }
-  await untilHealthy(first)
-})
-
-test('jobs whose ends the successor has missed end as they did, and do not run again', async () => {
-  const leader = await leaderOf(lab, 'slurm')
-  const [first, second] = lab.othersOf(leader)
-  const name = `ended-${Date.now()}`
-  const spool = '/var/lib/cluster-os/state/services/slurm'
-  const good = await startBy('Main', first, heldBy(name))
-  const bad = await startBy('Main', second, `${heldBy(name)}; exit 3`)
-  await leader.read(`sleep 10; until mkdir ${spool}/taking; do sleep 0.1; done`)
-  await release([first, second], name)
-  await untilState(first, good, 'COMPLETED')
-  await untilState(first, bad, 'FAILED')
-  await lab.cluster.kill(leader)
-  try {
-    await lab.cluster.leaderOf('slurm')
-    await untilState(first, good, 'COMPLETED')
-    await untilState(first, bad, 'FAILED')
-    assert.match(await first.read(`scontrol show job ${bad}`), /ExitCode=3:0/)
-    await assertStartedOnce([first, second], [good, bad])
-  } finally {
-    await bringBack(lab, leader)
-    await leader.sh(`rmdir ${spool}/taking`)
-  }
-  await untilHealthy(first)
-})
 
 test('a successor starts without slurmdbd, and has the limit and the hold of 10 s ago', async () => {
   const leader = await leaderOf(lab, 'slurm')

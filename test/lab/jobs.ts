@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { type Cluster } from './cluster.ts'
 import type { TestNode } from './nodes.ts'
-import { until, untilThere } from './wait.ts'
+import { untilThere } from './wait.ts'
 
 export const asDemo = (node: TestNode, script: string): Promise<string> =>
   node.read(`cd /tmp && runuser -u demo -- sh -c ${quoteWord(script)}`)
@@ -32,22 +32,25 @@ export async function untilState(node: TestNode, id: string, state: string): Pro
 }
 
 /**
- * Waits until the other nodes have a snapshot with everything that the controller knows by now.
- * slurmctld saves within 5 s of a change, so one that is saved later than that has it.
+ * Submits a job, cancels one and holds one, and runs `then` on that node as the last reply arrives.
+ * Gives the check that all three stand.
  */
-export async function untilReplicated(cluster: Cluster, leader: TestNode): Promise<void> {
-  await leader.read('sleep 6')
-  const saved = await leader.read('sha256sum < /var/lib/slurm/slurmctld/job_state')
-  const newest = '"$(ls -t /var/lib/cluster-os/state/services/slurm/*-*.tar.gz | head -n 1)"'
-  const held = (node: TestNode) =>
-    node.sh(`tar -xzOf ${newest} var/lib/slurm/slurmctld/job_state | sha256sum`)
-  await until('the standbys have the queue', async () => {
-    const now = await leader.read('sha256sum < /var/lib/slurm/slurmctld/job_state')
-    const sums = await Promise.all(cluster.up.map(async (node) => (await held(node)).stdout.trim()))
-    return (
-      sums.filter((sum) => sum === saved || sum === now).length >= Math.min(3, cluster.up.length)
+export async function changeQueue(node: TestNode, then = '') {
+  const later = '--begin now+1hour'
+  const [cancelled, held] = [await submit(node, 'true', later), await submit(node, 'true', later)]
+  const added = await node.read(`set -e; cd /tmp
+    runuser -u demo -- sbatch --parsable --hold --wrap ': added'
+    scancel ${cancelled}; scontrol hold ${held}; ${then}`)
+  return async (asked: TestNode): Promise<void> => {
+    const shown = `squeue -h -t all -j ${cancelled},${held},${added} -S i -o '%T %r'`
+    await untilThere(asked, shown)
+    assert.match(
+      await asked.read(shown),
+      /^CANCELLED .*\nPENDING JobHeldAdmin\nPENDING JobHeldUser$/,
     )
-  })
+    assert.match(await asked.read(`scontrol write batch_script ${added} -`), /: added/)
+    await asked.read(`scancel ${held} ${added}`)
+  }
 }
 
 /** Each of the jobs has started exactly once on these nodes. */
@@ -61,7 +64,7 @@ export async function assertStartedOnce(
 }
 
 /**
- * One job that runs away from the leader and four that wait for it, all known to the standbys.
+ * One job that runs away from the leader and four that wait for it.
  * `name` releases the first.
  */
 export async function fillQueue(
@@ -75,7 +78,6 @@ export async function fillQueue(
   for (let count = 0; count < 4; count++)
     queued.push(await submit(worker, 'true', `--dependency afterok:${running}`))
   await untilState(worker, running, 'RUNNING')
-  await untilReplicated(cluster, leader)
   return [running, ...queued]
 }
 

@@ -35,6 +35,18 @@ def owners() -> dict[int, int]:
     return found
 
 
+def running_in(jobs: set[str]) -> dict[int, str]:
+    """By pid, the job of each process that is not stopped. SLURM's own slurmstepd is left out."""
+    found = {}
+    for pid, uid in owners().items():
+        with suppress(OSError):
+            status = read_text(Path(f"/proc/{pid}/status"))
+            is_slurm = uid == 0 and status.startswith("Name:\tslurmstepd\n")
+            if not is_slurm and not re.search("\nState:\t[TZ]", status):
+                found[pid] = job_of(pid)
+    return {pid: job for pid, job in found.items() if job in jobs}
+
+
 def only_job_of(uid: int) -> str:
     """Empty unless all of this user's processes here are in one job."""
     by_pid = {pid: job_of(pid) for pid, owner in owners().items() if owner == uid}

@@ -12,7 +12,8 @@ from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
 
-from . import cpus, ends, fill_guard, job_processes, leftovers, private_tmp, slurm, watch
+from . import cpus, fill_guard, job_processes, launches, leftovers, private_tmp, slurm, watch
+from .fence import Fence
 from .members import AbsentNodes, Registration
 from .recovery import BY_SLURM, Recovery, resume_command
 from .rooms import Rooms
@@ -66,6 +67,7 @@ class Slurm(Controller):
     def __init__(self) -> None:
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
+        self.fence = Fence()
         self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
         self.guard, self.memory_mb = fill_guard.FillGuard(), 0
         self.listers: dict[str, Lister] = {}
@@ -78,6 +80,10 @@ class Slurm(Controller):
         self.queue_warnings: list[Values] = []
 
     def reconcile(self, view: View) -> None:
+        is_whole = all(node.is_up or node.asleep for node in view.nodes.values())
+        self.fence.node, self.fence.is_alone = view.me.name, is_whole and not controllers_of(view)
+        if not self.fence.is_alive():
+            self.fence.start()
         # It is tried again in the next pass.
         with suppress(Failure, OSError):
             self.absent.follow(view)
@@ -105,9 +111,9 @@ class Slurm(Controller):
         if sleeps:
             run(slurm.SLEEP_SCRIPT, "watch")
         problem = self.check_node()
-        ends.prune()
-        ends.repeat(view.me.name)
         node = slurm.read_nodes(view.me.name)[0]
+        if "IDLE" not in node.flags:
+            launches.repeat(view.me.name, slurm.controller_start() + 1)
         self.memory_mb = node.memory_mb
         self.registration.finish()
         self.evaluate(node, problem)
@@ -135,7 +141,7 @@ class Slurm(Controller):
                 # The timetable leaves nodes idle on purpose.
                 free = [node for node in nodes if node.name not in self.rooms.booked]
                 self.queue_warnings = self.queue.warnings(free, jobs, closed, now)
-                self.queue_warnings += self.rooms.warnings()
+                self.queue_warnings += self.rooms.warnings() + watch.slow_commits()
 
     def stamp(self, view: View) -> object:
         """Changes with what the check of this node reads. It starts no program."""
@@ -220,6 +226,7 @@ class Slurm(Controller):
         started = invocation("slurmctld.service")[:8]
         notes = [
             "it takes its new settings once it has no job and no lesson" * RESIZING.exists(),
+            "its jobs are frozen until a controller confirms them" * bool(self.fence.frozen),
             fill_guard.last_stop(),
         ]
         return {

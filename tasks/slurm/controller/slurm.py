@@ -91,9 +91,19 @@ def update_node(name: str, state: str, reason: str = "") -> None:
     ask("scontrol", "update", f"NodeName={name}", f"State={state}", *because)
 
 
+def jobs_here(step: str = "[0-9]*") -> set[str]:
+    """Each step on this node has a socket NODE_JOB.STEP."""
+    return {each.stem.rpartition("_")[2] for each in SPOOL.glob(f"*_[0-9]*.{step}")}
+
+
 def has_jobs() -> bool:
-    """On this node. Each step has a socket NODE_JOB.STEP."""
-    return any(SPOOL.glob("*_[0-9]*.[0-9]*"))
+    return bool(jobs_here())
+
+
+def controller_start() -> int:
+    """Seconds since 1970."""
+    found = re.search(r"(?m)^BOOT_TIME += (\d+)", ask_in_seconds("scontrol", "show", "config"))
+    return int(found[1]) if found else 0
 
 
 def has_controller() -> bool:

@@ -4,7 +4,9 @@ import hashlib
 import json
 import re
 from dataclasses import dataclass
+from pathlib import Path
 
+from cluster_os.system import read_text
 from cluster_os.view import Values
 
 from . import slurm
@@ -63,6 +65,13 @@ def read_jobs() -> list[Job]:
 def read_closed_partitions() -> list[str]:
     rows = map(str.split, slurm.ask("sinfo", "-ah", "-o", "%R %a").splitlines())
     return sorted({name for name, state in rows if state != "up"} - {SAVE_PARTITION})
+
+
+def slow_commits() -> list[Values]:
+    """native/save.c has not found its way into this version of slurmctld."""
+    what = "each change of a job takes up to 10 s with this version of SLURM"
+    is_slow = read_text(Path("/run/slurmctld/commits")) == "slow\n"
+    return [{"what": what, "fix": "upgrade Cluster-OS"}] if is_slow else []
 
 
 class QueueWatch:

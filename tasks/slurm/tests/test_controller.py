@@ -5,7 +5,7 @@ import json
 import pytest
 from cluster_os.system import Failure
 
-from ..controller import ends, recovery, service, watch
+from ..controller import launches, recovery, service, watch
 from ..controller.slurm import NodeState, parse_nodes
 from ..controller.watch import Job
 
@@ -151,19 +151,11 @@ def test_a_queue_warns_only_when_it_has_not_moved_for_a_while(nodes, jobs, close
     assert queue.warnings([IDLE], [], [], 50) == queue.warnings(nodes, jobs, closed, 55) == []
 
 
-@pytest.mark.parametrize(
-    "noted, words",
-    [
-        ("7 1 500 0:0", ["complete", "7", "0"]),
-        ("7 1 500 3:0", ["complete", "7", "3"]),
-        ("7 1 500 0:15", ["scancel", "7"]),
-        ("7 2 N/A 0:15", ["scontrol", "requeue", "7"]),
-        ("7 1 300 0:15", []),
-        ("", []),
-    ],
-)
-def test_an_end_is_repeated_as_it_happened(noted, words):
-    assert ends.command_for("7 1 500 0:0", noted)[-3:] == words
+def test_only_a_batch_job_that_started_before_the_controller_and_is_not_here_is_missing():
+    rows = ["1 a 1 150 1", "2 a 1 150 0", "3 a 1 150 1", "4 b 1 150 1", "5 a 0 150 0"]
+    listing = "
+".join([*rows, "6 a 1 99 1", "7 a 1 200 1"])
+    assert launches.missing(listing, "a", {"3"}, range(100, 200)) == [("1", True), ("2", False)]
 
 
 def test_a_mount_is_the_first_line_of_its_file(tmp_path, monkeypatch):

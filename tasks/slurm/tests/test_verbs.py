@@ -45,20 +45,6 @@ def test_job_ids_start_over_near_their_limit_and_survive_a_cut_off_state():
     assert leader.first_job_id(leader.next_job_id(job_state(7)[:20]), 20_000) == 30_000
 
 
-@pytest.mark.parametrize(
-    ("pending", "first_id", "expected"),
-    [
-        ("", 10_005, False),
-        ("10005 Resources\n", 10_005, False),
-        ("4 JobHeldUser\n", 10_005, False),
-        ("10005 None\n4 PartitionDown\n", 10_005, True),
-        ("59995000 None\n", 1, True),
-    ],
-)
-def test_the_partitions_wait_only_for_a_job_that_may_already_run(pending, first_id, expected):
-    assert partitions.may_be_running(pending, first_id) == expected
-
-
 @pytest.fixture
 def closed(tmp_path, monkeypatch):
     for name in ("FIRST_ID_CONF", "CONF", "SHUTDOWN", "PAUSED"):
@@ -145,7 +131,6 @@ def test_a_command_is_repeated_for_a_new_key_or_a_moving_controller():
 def test_which_nodes_are_waited_for():
     states = ["IDLE", "IDLE+POWERED_DOWN", "MIXED+POWERED_DOWN", "IDLE+POWERING_UP", "IDLE+DRAIN"]
     assert [each for each in states if holds.is_waking(node(each))] == states[2:4]
-    assert [each for each in states if partitions.is_awaited(node(each))] == ["IDLE"]
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,7 @@
 // A service's state reaches two standbys, and the next leader finds the newest or says why it
 // cannot. Real gates with an sshd each, on loopback.
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -163,6 +164,37 @@ test('the next leader finds a last snapshot that only the former leader has kept
   writeFileSync(join(nodes[0].folder, 'taken'), 'last')
   await nodes[0].replication.keepLast(term)
   assert.equal(await takeOver(nodes[1]), 'last')
+})
+
+test('a commit sends only what is appended, and all of it after a damaged copy', async () => {
+  const base = randomBytes(100_000)
+  const commit = async (text: string): Promise<string> => {
+    writeFileSync(join(nodes[0].folder, 'taken'), Buffer.concat([base, Buffer.from(text)]))
+    await nodes[0].replication.commit()
+    const { snapshots } = nodes[1].standby
+    assert.ok(snapshots.newest)
+    return snapshots.pathOf(snapshots.newest)
+  }
+  const path = await commit('one')
+  assert.deepEqual(readFileSync(await commit('two')).subarray(base.length), Buffer.from('two'))
+  // Only a standby that reads its own copy can notice this.
+  writeFileSync(await commit('two'), Buffer.alloc(readFileSync(path).length))
+  await commit('three')
+  assert.match(logged.join(), /cannot copy the state to node1/)
+  assert.equal(nodes[2].standby.snapshots.newest?.sequence, 4)
+})
+
+test('a commit fails on one copy, and while too few voters know the holders', async () => {
+  const commit = (text: string): Promise<void> => {
+    writeFileSync(join(nodes[0].folder, 'taken'), text)
+    return nodes[0].replication.commit()
+  }
+  down = nodes.slice(1)
+  await assert.rejects(commit('two'), /no standby answers/)
+  down = nodes.slice(3)
+  await assert.rejects(commit('three'), /too few voters/)
+  down = nodes.slice(4)
+  await commit('four')
 })
 
 test('a damaged copy is passed over', async () => {

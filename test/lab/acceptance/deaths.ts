@@ -3,15 +3,12 @@
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { selftest, untilHealthy } from '../health.ts'
-import { assertStartedOnce, heldBy, release, submit, untilState } from '../jobs.ts'
+import { assertStartedOnce, changeQueue, heldBy, release, submit, untilState } from '../jobs.ts'
 import { podNodes } from '../kubernetes.ts'
 import type { TestNode } from '../nodes.ts'
 import { on, takeTurns } from '../turns.ts'
 import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
-
-/** docs/operate/slurm.md: a job that has run for this long is never disturbed. */
-const WINDOW_S = 10
 
 type Scheduler = 'Main' | 'Backfill'
 
@@ -59,14 +56,15 @@ export async function surviveDeath(lab: ServicesLab, victim: TestNode, round = 0
   const isBackfillLong = round % 2 === 0
   const byMain = await startBy('Main', first, isBackfillLong ? short : long)
   const queued = await submit(first, 'true', `--hold --exclude ${victim.name}`)
-  // The last event, so that no other makes slurmctld save it.
   const byBackfill = await startBy('Backfill', second, isBackfillLong ? long : short)
-  await second.read(`sleep ${WINDOW_S}`)
+  // So that it saves nothing more before its machine dies.
+  const assertChanged = await changeQueue(victim, 'systemctl kill --signal STOP slurmctld || true')
   await lab.cluster.kill(victim)
   try {
     await release(survivors, `${name}-short`)
     await takeTurns(survivors.map(on))
     await lab.cluster.ready('slurm', ({ leader }) => leader !== victim.name)
+    await assertChanged(first)
     await untilState(first, isBackfillLong ? byMain : byBackfill, 'COMPLETED')
     await untilState(first, isBackfillLong ? byBackfill : byMain, 'RUNNING')
     await first.read(`scontrol release ${queued}`)

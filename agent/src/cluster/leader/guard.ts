@@ -3,6 +3,7 @@
 // alive.
 
 import { join } from 'node:path'
+import { serveUnix } from '../../shared/net/unix.ts'
 import { makeFolders, readTextIfThere, removeFile, writeAtomic } from '../../shared/sys/files.ts'
 import { streamProgram } from '../../shared/sys/pipe.ts'
 import { runProgram } from '../../shared/sys/process.ts'
@@ -81,11 +82,15 @@ function commandOf(
 export const snapshotFailure = (run: string): string | undefined =>
   readTextIfThere(join(run, 'unsaved'))
 
-/** `readyOf`: the `leader_ready` program; its path changes with each bundle. */
+/**
+ * `readyOf`: the `leader_ready` program; its path changes with each bundle. `commit`: the service
+ * waits for its last snapshot to be safe.
+ */
 export function systemdGuard(
   role: string,
   { run, spool, maker }: GuardFolders,
   readyOf: () => string | undefined,
+  commit: () => Promise<void>,
 ): Guard {
   const unit = `cluster-os-leader-${role}.service`
   const stopUnit = () => runProgram(['systemctl', 'stop', unit], { timeoutMs: SYSTEMCTL_MS })
@@ -116,10 +121,18 @@ export function systemdGuard(
       await stopUnit()
       removeFile(join(run, 'health'))
       if (!isWanted) return 'stopped'
+      const commits = await serveUnix(join(run, 'commit'), (_, answer) => {
+        void commit()
+          .then(
+            () => 'ok',
+            (error: Error) => error.message,
+          )
+          .then((text) => answer.write(text) && answer.end())
+      })
       const { input, output, ending } = streamProgram(commandOf(unit, role, environment))
       output.end()
       input.resume()
-      const end = await ending
+      const end = await ending.finally(() => commits.close())
       return end === 'ended with 75' ? 'its lease has ended' : `${end}; see: journalctl -u ${unit}`
     }
     extend(deadlineMs)

@@ -179,6 +179,7 @@ export class Leaders {
         role,
         { run: join(folders.run, role), spool: standby.snapshots.folder, maker: briefOf(self) },
         () => workOf()?.service?.leader?.ready,
+        () => replication.commit(),
       ),
       state: {
         prepare: async () => (hasState() ? replication.prepare() : undefined),

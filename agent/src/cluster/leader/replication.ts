@@ -10,10 +10,12 @@ import { GateRefusal, type Head } from '../gate/stream.ts'
 import { brief, briefOf, type Protection, type Warning } from '../node/published.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
 import type { ServiceState } from './leadership.ts'
+import { sharedPrefix } from './shared-prefix.ts'
 import {
   compare,
   MAX_SNAPSHOT_BYTES,
   nameOf,
+  type Position,
   type Snapshot,
   snapshotNamed,
   TOO_LARGE,
@@ -50,6 +52,8 @@ interface Answer {
 const STANDBYS = 2
 const ANSWER_MS = 5000
 const TRANSFER_MS = 120_000
+/** While clients wait, a standby gets this long, and a second more for each MB. */
+const COMMIT_MS = 3000
 /** A standby that has failed is not tried again for this long. */
 const BACKOFF_MS = 5000
 /** Longer than it takes to notice that a standby has died. */
@@ -64,11 +68,13 @@ export class Replication implements ServiceState {
   /** By voter, the holders that it has recorded. */
   readonly #recorded = new Map<NodeId, string>()
   #holders: Holders | undefined
-  /** Whether a former holder may have the snapshot that `#holders` names. */
-  #isShared = false
+  /** The newest snapshot that a node may have which is not among the holders. */
+  #mayBeAt: Position | undefined
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
   #failure = ''
+  /** Whether the service commits, so that its clients wait for each pass. */
+  #isAwaited = false
   #awaitedSinceMs: number | undefined
   #pushFailure = ''
   /** By the wall clock: when everything was last saved and copied. */
@@ -216,6 +222,22 @@ export class Replication implements ServiceState {
     return this.#next
   }
 
+  /** Resolves once any next leader will find the last snapshot, or a newer one. Throws why not. */
+  async commit(): Promise<void> {
+    const { self, token, voters } = this.#port
+    const term = token()?.term
+    this.#isAwaited = true
+    await this.replicate()
+    // While the lease lasts, no successor has looked for the state.
+    if (term === undefined || token()?.term !== term) throw new Error('the lease has ended')
+    if (this.#failure !== '') throw new Error(this.#failure)
+    if (this.#stored.size === 0 && voters().length > 2)
+      throw new Error(this.#pushFailure || 'no standby answers')
+    const text = JSON.stringify(this.#holders)
+    const told = voters().filter((id) => id === self || this.#recorded.get(id) === text)
+    if (!hasMajority(voters(), new Set(told))) throw new Error('too few voters answer')
+  }
+
   async keepLast(term: number): Promise<void> {
     const { self, standby, log } = this.#port
     await this.#running
@@ -268,7 +290,10 @@ export class Replication implements ServiceState {
     if (this.#pushFailure === TOO_LARGE) this.#pushFailure = ''
     const isUsable = (id: NodeId): boolean =>
       id !== self && (this.#backoffUntilMs.get(id) ?? 0) <= clock.now()
-    const candidates = this.#port.candidates()
+    let candidates = this.#port.candidates()
+    // A node that may not lead can still keep the second copy.
+    if (this.#isAwaited && !candidates.some(isUsable) && this.#port.voters().length > 2)
+      candidates = this.#port.voters().filter((id) => present().includes(id))
     const kept = [...this.#stored.keys()].filter(
       (id) => candidates.includes(id) && present().includes(id),
     )
@@ -281,12 +306,20 @@ export class Replication implements ServiceState {
 
   async #push(id: NodeId, snapshot: Snapshot): Promise<void> {
     const { peers, token, standby, clock, log, nameOf: named } = this.#port
+    const { snapshots } = standby
+    const bytes = snapshots.bytesOf(snapshot)
+    const like = this.#stored.get(id)
     const transfer = async (): Promise<void> => {
-      const bytes = standby.snapshots.bytesOf(snapshot)
+      const shared = like
+        ? sharedPrefix(snapshots.pathOf(snapshot), join(snapshots.folder, like))
+        : 0
       const question = { kind: 'state-put', token: token(), snapshot: nameOf(snapshot), bytes }
-      const { lane } = await peers.ask(id, question)
+      const { head, lane } = await peers.ask(id, { ...question, like, shared })
       try {
-        await send(await standby.snapshots.read(snapshot), lane)
+        await send(
+          await snapshots.read(snapshot, { start: head['has'] === true ? shared : 0 }),
+          lane,
+        )
         const answer = Buffer.concat(await lane.end().toArray()).toString()
         if (answer !== 'stored') throw new Error('it was not stored')
       } finally {
@@ -294,7 +327,8 @@ export class Replication implements ServiceState {
       }
     }
     try {
-      await withLimit(clock, transfer(), TRANSFER_MS, isSlow)
+      const limitMs = this.#isAwaited ? COMMIT_MS + bytes / 1000 : TRANSFER_MS
+      await withLimit(clock, transfer(), limitMs, isSlow)
       this.#stored.set(id, nameOf(snapshot))
     } catch (error) {
       this.#pushFailure = `${named(id)} does not store the snapshots`
@@ -302,6 +336,8 @@ export class Replication implements ServiceState {
         this.#pushFailure += `: ${error.message}`
       if (this.#stored.delete(id))
         log(`cannot copy the state to ${named(id)} error=${String(error)}`)
+      // It may have stored the snapshot all the same.
+      this.#mayBeAt = snapshot
       this.#backoffUntilMs.set(id, clock.now() + BACKOFF_MS)
     }
   }
@@ -314,10 +350,10 @@ export class Replication implements ServiceState {
     const { self, standby, voters, present, clock } = this.#port
     let holders = this.#holders
     const isChanged = holders?.nodes.join() !== nodes.join()
-    if (!holders || isChanged || (this.#isShared && compare({ term, sequence }, holders) > 0)) {
-      holders = this.#holders = { term, sequence, nodes }
-      this.#isShared = isChanged
-    }
+    if (isChanged) this.#mayBeAt = { term, sequence }
+    const isPassed = this.#mayBeAt !== undefined && compare({ term, sequence }, this.#mayBeAt) > 0
+    if (!holders || isChanged || isPassed) holders = this.#holders = { term, sequence, nodes }
+    if (isPassed) this.#mayBeAt = undefined
     const text = JSON.stringify(holders)
     standby.record(holders)
     const due = [...new Set([...voters(), ...nodes])].filter((id) => {

@@ -71,8 +71,12 @@ export class Snapshots {
     return join(this.folder, nameOf(snapshot))
   }
 
-  async read(snapshot: Snapshot): Promise<AsyncIterable<Buffer>> {
-    return (await openToRead(this.pathOf(snapshot))).createReadStream()
+  /** `end` is the last byte. */
+  async read(
+    snapshot: Snapshot,
+    part: { start?: number; end?: number } = {},
+  ): Promise<AsyncIterable<Buffer>> {
+    return (await openToRead(this.pathOf(snapshot))).createReadStream(part)
   }
 
   /** Verifies the checksum, and sets a corrupt file aside. */
@@ -111,18 +115,20 @@ export class Snapshots {
   }
 
   /** Stores a snapshot from another node; throws unless it is exactly that one. */
-  async receive(snapshot: Snapshot, content: AsyncIterable<Buffer>): Promise<void> {
+  async receive(snapshot: Snapshot, ...parts: AsyncIterable<Buffer>[]): Promise<void> {
     makePrivateFolder(this.folder)
     const part = this.#partName()
     const file = await openToAppend(part)
     try {
       const hash = createHash('sha256')
       let bytes = 0
-      for await (const piece of content) {
-        bytes += piece.length
-        if (bytes > MAX_SNAPSHOT_BYTES) throw new Error('the snapshot is larger than 256 MiB')
-        hash.update(piece)
-        await file.appendFile(piece)
+      for (const content of parts) {
+        for await (const piece of content) {
+          bytes += piece.length
+          if (bytes > MAX_SNAPSHOT_BYTES) throw new Error('the snapshot is larger than 256 MiB')
+          hash.update(piece)
+          await file.appendFile(piece)
+        }
       }
       if (hash.digest('hex') !== snapshot.sha256)
         throw new Error('the snapshot has a wrong checksum')

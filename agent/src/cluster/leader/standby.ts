@@ -102,8 +102,12 @@ export function answerState(
     const snapshot = snapshotNamed(ask['snapshot'])
     if (snapshot === undefined || typeof ask['bytes'] !== 'number') throw malformed()
     standby.requireSpace(ask['bytes'])
-    lane.begin({})
-    await standby.snapshots.receive(snapshot, lane.iterator({ destroyOnReturn: false }))
+    // The leader names an earlier snapshot, and how many of its bytes this one begins with.
+    const [like, shared] = [snapshotNamed(ask['like']), Number(ask['shared'])]
+    const has = like !== undefined && shared > 0 && standby.snapshots.bytesOf(like) >= shared
+    const own = has ? [await standby.snapshots.read(like, { end: shared - 1 })] : []
+    lane.begin({ has })
+    await standby.snapshots.receive(snapshot, ...own, lane.iterator({ destroyOnReturn: false }))
     lane.write('stored')
     onStored()
   })

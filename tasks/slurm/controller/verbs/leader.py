@@ -31,7 +31,7 @@ def next_job_id(job_state: bytes) -> int:
 
 
 def first_job_id(next_id: int, last_first_id: int) -> int:
-    """Jobs that were submitted after the last snapshot are lost, and their ids must not be used again."""
+    """Accounting may have the ids of jobs that were never acknowledged, or are newer than a backup."""
     first = max(next_id, last_first_id) + SKIPPED_IDS
     return first if first < MAX_FIRST_ID else 1
 

@@ -1,11 +1,9 @@
 """Keeps the partitions closed while slurmctld starts, and during a shutdown.
 
-A job that started after the last snapshot is pending again, but still runs on its node. SLURM ends it
-when that node registers, 3 s after the start. Until then the job must not start a second time.
+No job may start on a node that has died with the last leader.
 """
 
 import re
-import time
 from contextlib import suppress
 from pathlib import Path
 
@@ -13,7 +11,6 @@ from cluster_os.system import Failure, read_text, run, succeeds, write_file
 
 from ..slurm import SHUTDOWN, has_controller
 from .leader import FIRST_ID_CONF, sync_absent
-from .node import Shown, show_nodes
 
 CONF = Path("/etc/slurm/slurm.conf")
 CLOSED = "PartitionName=DEFAULT State=DOWN\n"
@@ -34,38 +31,13 @@ def stop_closing() -> None:
     write_file(FIRST_ID_CONF, read_text(FIRST_ID_CONF).replace(CLOSED, ""), 0o644)
 
 
-def may_be_running(pending: str, first_id: int) -> bool:
-    """Of squeue's ids and reasons. Jobs from the first id on are new, unless the ids have started over."""
-    jobs = re.findall(r"(?m)^(\d+) (?!JobHeld)", pending)
-    return any(int(job) < first_id or first_id == 1 for job in jobs)
-
-
-def is_awaited(node: Shown) -> bool:
-    is_out = re.search("DOWN|DRAIN|POWER|FUTURE", node.field("State"))
-    return not is_out and node.field("SlurmdStartTime") == "None"
-
-
-def await_registrations() -> None:
-    with suppress(Failure):
-        for _ in range(40):
-            if not any(map(is_awaited, show_nodes())):
-                break
-            time.sleep(0.2)
-    # slurmd refuses a job in the second in which it was ended.
-    time.sleep(2)
-    # The role's controller may have been waiting for slurmctld, and only now have listed a dead node.
-    with suppress(Failure):
-        sync_absent()
-
-
 def open_after_start() -> None:
     text = read_text(FIRST_ID_CONF)
     if SHUTDOWN.exists() or CLOSED not in text:
         return
-    first = re.search(r"FirstJobId=(\d+)", text)
-    pending = run("squeue", "--all", "--noheader", "--states=PENDING", "--format=%A %r")
-    if may_be_running(pending, int(first[1]) if first else 1):
-        await_registrations()
+    # The role's controller may have been waiting for slurmctld, and only now have listed a dead node.
+    with suppress(Failure):
+        sync_absent()
     # A reconfiguration meanwhile must not close them again.
     stop_closing()
     closed = read_text(CONF).partition("first-job-id")[2]

@@ -1,0 +1,154 @@
+// What SLURM has acknowledged stays done, and no job runs twice at a time.
+import assert from 'node:assert/strict'
+import { labSuite } from '../harness.ts'
+import { rolesOn, split } from './agents.ts'
+import { Cluster } from './cluster.ts'
+import {
+  asDemo,
+  assertStartedOnce,
+  changeQueue,
+  heldBy,
+  release,
+  submit,
+  untilState,
+} from './jobs.ts'
+import { LAB_LIMIT_MS, type TestNode } from './nodes.ts'
+import { until, untilThere } from './wait.ts'
+
+const test = labSuite('lab/acknowledged', { campaign: true, timeoutMs: LAB_LIMIT_MS })
+
+const HALT = 'systemctl kill --signal STOP slurmctld'
+const SPOOL = '/var/lib/cluster-os/state/services/slurm'
+
+let cluster: Cluster
+let leader: TestNode
+let others: [TestNode, TestNode]
+
+const heal = () => Promise.all([leader, ...others].map((n) => n.sh('nft delete table inet cut')))
+const stateOf = (id: string) => `ps -o stat= -p $(cat /tmp/pid-${id})`
+const withPid = (script: string) => `echo $$ >/tmp/pid-$SLURM_JOB_ID; ${script}`
+
+test.before(async () => {
+  cluster = await Cluster.start(3, 'users,slurm')
+  await cluster.join(...cluster.started.nodes)
+  await cluster.ready('slurm')
+  const config = 'users: {demo: {}}\nroles: {slurm: {vars: {slurm_private_tmp: false}}}\n'
+  const { exitCode, stderr } = await cluster.desired.applyWith(config, cluster.first, '--wait')
+  assert.equal(exitCode, 0, stderr)
+  await until('three voters', async () => (await rolesOn(cluster.first))?.voters.length === 3)
+})
+
+test.before.each(async () => {
+  await cluster.ready('slurm', ({ copies }) => copies === 3)
+  leader = await cluster.leaderOf('slurm')
+  others = cluster.up.filter((node) => node !== leader) as typeof others
+  await untilThere(leader, 'test "$(sinfo -h -p all -t idle -o %D%t)" = 3idle')
+})
+
+test.after(() => cluster.started.remove())
+
+test('the library finds its way into slurmctld, also after a reconfiguration', async () => {
+  await leader.read('rm /run/slurmctld/commits; scontrol reconfigure')
+  await asDemo(leader, 'srun -N3 true')
+  assert.equal(await leader.read('cat /run/slurmctld/commits'), 'fast')
+})
+
+test('a submission, a cancellation and a hold outlast a crash of slurmctld', async () => {
+  await (await changeQueue(leader, 'systemctl kill --signal KILL slurmctld'))(leader)
+})
+
+test("they outlast the leader's machine, and so do a drain, a start and an end", async () => {
+  const [first, second] = others
+  const ended = await submit(first, `${heldBy('end')}; exit 3`, `-w ${first.name}`)
+  const started = await submit(first, `${heldBy('go')}; srun true`, `-w ${first.name} --hold`)
+  await untilState(first, ended, 'RUNNING')
+  // No snapshot is taken from here on.
+  await leader.read(`until mkdir ${SPOOL}/taking; do sleep 0.1; done; scontrol release ${started}`)
+  await release([first], 'end')
+  await untilThere(first, `grep -qx ${started} /tmp/starts`)
+  const drain = `scontrol update NodeName=${second.name} State=DRAIN Reason=fan`
+  const assertChanged = await changeQueue(leader, `${drain}; ${HALT}`)
+  await cluster.kill(leader)
+  await assertChanged(first)
+  assert.equal(await first.read(`sinfo -h -p all -n ${second.name} -o %E`), 'fan')
+  await untilState(first, ended, 'FAILED')
+  await release([first], 'go')
+  await untilState(first, started, 'COMPLETED')
+  await assertStartedOnce(others, [ended, started])
+  await first.read(`scontrol update NodeName=${second.name} State=RESUME`)
+  await cluster.restart(leader)
+  await leader.read(`rmdir ${SPOOL}/taking`)
+})
+
+test('they outlast a power cut that loses what the leader had not synced', async () => {
+  const halt = 'systemctl kill --signal STOP slurmctld cluster-os-leader-slurm'
+  await leader.read(`until mkdir ${SPOOL}/taking; do sleep 0.1; done`)
+  const lose = `rm -r ${SPOOL}/taking /var/lib/slurm/slurmctld/hash.?/*`
+  const assertChanged = await changeQueue(leader, `${halt}; ${lose}`)
+  await Promise.all(cluster.up.map((node) => node.kill()))
+  cluster.up = []
+  await cluster.restart(leader, ...others)
+  await assertChanged(others[0])
+})
+
+test('no submission succeeds while no standby can store it', async () => {
+  for (const node of others) await node.read(`mv ${SPOOL} ${SPOOL}.away; touch ${SPOOL}`)
+  const submitting = submit(leader, 'true', '--hold -J waits')
+  let hasEnded = false
+  void submitting.finally(() => (hasEnded = true)).catch(() => undefined)
+  await untilThere(leader, "journalctl -u slurmctld | grep 'commit: node. does not store'")
+  await untilThere(leader, 'squeue -h -n waits | grep .')
+  assert.equal(hasEnded, false)
+  for (const node of others) await node.read(`rm ${SPOOL}; mv ${SPOOL}.away ${SPOOL}`)
+  await leader.read(`scancel ${await submitting}`)
+})
+
+test('a job whose launch was lost with the controller runs once', async () => {
+  const [first] = others
+  await first.read(`nft 'add table inet cut; add chain inet cut in { type filter hook input priority -10; };
+    add rule inet cut in tcp dport 6818 drop'`)
+  const id = await submit(leader, 'true', `-w ${first.name} --no-requeue`)
+  await untilState(leader, id, 'RUNNING')
+  await leader.read(
+    `scontrol update JobId=${id} Comment=saved; systemctl kill --signal KILL slurmctld`,
+  )
+  await heal()
+  await untilState(leader, id, 'COMPLETED')
+  await assertStartedOnce(cluster.up, [id])
+})
+
+test('without the switch, jobs freeze and then go on', async () => {
+  const [first, second] = others
+  const id = await submit(first, withPid(heldBy('switch')), `-w ${first.name}`)
+  await untilThere(first, `test -s /tmp/pid-${id}`)
+  await split([first], [leader, second])
+  await split([second], [leader])
+  await untilThere(first, `${stateOf(id)} | grep ^T`)
+  await heal()
+  await release([first], 'switch')
+  await untilState(first, id, 'COMPLETED')
+  await assertStartedOnce(cluster.up, [id])
+})
+
+test('a node that is cut off has frozen its job before that starts elsewhere, and then kills it', async () => {
+  const [first, second] = others
+  const lines =
+    'for n in $(seq 9999); do date +%s%N >>/tmp/lines; test ! -e /tmp/cut || break; sleep 0.1; done'
+  const id = await submit(first, withPid(lines), `-w ${first.name}`)
+  await untilThere(first, `test -s /tmp/pid-${id}`)
+  await split([first], [leader, second])
+  await untilState(leader, id, 'PENDING')
+  await release([second], 'cut')
+  await leader.read(`scontrol update JobId=${id} ReqNodeList=${second.name} StartTime=now`)
+  await untilState(leader, id, 'COMPLETED')
+  await heal()
+  await untilThere(first, `! ${stateOf(id)}`)
+  const [last, next] = [
+    await first.read('tail -n 1 /tmp/lines'),
+    await second.read('head -n 1 /tmp/lines'),
+  ]
+  assert.ok(BigInt(last) < BigInt(next), `${last} ${next}`)
+  assert.match(await leader.read(`scontrol show job ${id}`), /JobState=COMPLETED.*Restarts=1/s)
+})
+
+test.run()
