@@ -32,7 +32,7 @@ test.before(async () => {
   cluster = await Cluster.start(3, 'users,slurm')
   await cluster.join(...cluster.started.nodes)
   await cluster.ready('slurm')
-  const config = 'users: {demo: {}}\nroles: {slurm: {vars: {slurm_private_tmp: false}}}\n'
+  const config = 'users: {demo: {}}\n'
   const { exitCode, stderr } = await cluster.desired.applyWith(config, cluster.first, '--wait')
   assert.equal(exitCode, 0, stderr)
   await until('three voters', async () => (await rolesOn(cluster.first))?.voters.length === 3)

@@ -6,15 +6,14 @@ import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
 import { labSuite } from '../harness.ts'
 import { seed } from '../seed.ts'
 import { reportCounts } from '../tried.ts'
-import { bringBack, startBy } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { addDataDisk } from './disks.ts'
 import { untilHealthy } from './health.ts'
-import { beyondWindow, Checker } from './history/checker.ts'
+import { Checker } from './history/checker.ts'
 import { Clients } from './history/clients.ts'
 import { FAULT_NAMES, type FaultName, inject, recovered } from './history/faults.ts'
 import { Honesty, idleNodes } from './history/honesty.ts'
-import { type Fault, Runs } from './history/runs.ts'
+import { type Fault } from './history/runs.ts'
 import { Turns } from './history/turns.ts'
 import type { TestNode } from './nodes.ts'
 import { until, untilThere } from './wait.ts'
@@ -23,6 +22,7 @@ const SECONDS = Number(process.env['SECONDS'] ?? 300)
 const timeoutMs = 1000 * SECONDS + 1_800_000
 const test = labSuite('lab/history', { timeoutMs, campaign: true })
 
+const UNIT = '/run/systemd/system/slurmctld.service.d'
 const lab = new ServicesLab()
 
 /** A stopped controller keeps its connection, so the agent goes on with its last report. */
@@ -98,42 +98,17 @@ test("with a node's controller stopped, the checker finds the node idle and stat
   await untilThere(node, `sinfo -h -p all -n ${node.name} -o %t | grep -x idle`)
 })
 
-test("with the leader's controller stopped, the checker finds a job that ran twice", async () => {
+test('with a slurmctld that replies at once, the checker finds what was lost', async () => {
   const leader = await lab.cluster.leaderOf('slurm')
-  const [node] = lab.othersOf(leader)
-  const runs = new Runs(lab.nodes)
-  await signalController(leader, 'STOP')
-  // slurmctld saves by itself every five minutes, counted from here.
-  await leader.read('scontrol reconfigure')
-  await startBy('Backfill', node, await runs.adopt(90), '-J run')
-  await node.read('sleep 12')
-  const beginMs = Date.now()
-  await lab.cluster.kill(leader)
-  await lab.cluster.ready('slurm', (service) => service.leader !== leader.name)
-  await bringBack(lab, leader)
-  const fault = { nodes: [leader.name], hitsLeader: true, beginMs, endMs: Date.now() }
-  await recovered(lab)
-  assert.match((await runs.violations([fault])).join(), /: start node.*, start node/)
-})
-
-test('with snapshots switched off, status warns, and the checker finds the lost jobs', async () => {
-  const leader = await lab.cluster.leaderOf('slurm')
-  await leader.read(
-    'until mkdir /var/lib/cluster-os/state/services/slurm/taking; do sleep 0.1; done',
-  )
+  await leader.read(`mkdir -p ${UNIT}; printf '[Service]\nEnvironment=LD_PRELOAD=\nExecStartPost=\n' >${UNIT}/z.conf
+    systemctl daemon-reload; systemctl restart slurmctld`)
   const clients = new Clients(lab.nodes)
-  try {
-    await lab.untilRisk(/a failover from node\d may lose recent changes/)
-  } finally {
-    await clients.stop()
-  }
-  assert.match(await lab.node.read('cluster-os metrics'), /copy="slurm\/snapshot"\} [1-9]/)
-  const fault = { nodes: [], hitsLeader: true, beginMs: Date.now(), endMs: Date.now() }
-  await lab.cluster.kill(leader)
-  await lab.cluster.ready('slurm', (service) => service.leader !== leader.name)
-  await lab.cluster.ready('kubernetes')
-  const lost = beyondWindow(await clients.losses(lab.cluster.up), [fault])
-  assert.deepEqual(new Set(lost.map(({ kind }) => kind)), new Set(['job']))
+  const cancelled = () => clients.acknowledged.filter(({ kind }) => kind === 'cancellation')
+  await until('some cancellations', async () => cancelled().length >= 2 * lab.nodes.length)
+  await leader.read('systemctl kill --signal KILL slurmctld')
+  await clients.stop()
+  const kinds = (await clients.losses(lab.nodes)).map(({ kind }) => kind)
+  assert.ok(kinds.includes('cancellation'), kinds.join())
 })
 
 test.run()

@@ -56,17 +56,17 @@ def closed(tmp_path, monkeypatch):
     partitions.close()
 
 
-def test_after_a_takeover_the_nodes_register_before_a_partition_opens(closed, monkeypatch):
+def test_after_a_takeover_dead_nodes_are_drained_before_a_partition_opens(closed, monkeypatch):
     steps = []
-    monkeypatch.setattr(partitions, "await_registrations", lambda: steps.append("wait"))
-    monkeypatch.setattr(partitions, "run", lambda *argv: steps.append(argv[2]) or "4 None\n")
+    monkeypatch.setattr(partitions, "sync_absent", lambda: steps.append("drain"))
+    monkeypatch.setattr(partitions, "run", lambda *argv: steps.append(argv[2]))
     partitions.SHUTDOWN.touch()
     partitions.open_after_start()
     assert not steps
     partitions.SHUTDOWN.unlink()
     for _ in range(2):
         partitions.open_after_start()
-    assert steps[1:] == ["wait", "PartitionName=all"]
+    assert steps == ["drain", "PartitionName=all"]
     assert partitions.FIRST_ID_CONF.read_text() == "FirstJobId=10005\n"
 
 

@@ -3,19 +3,16 @@
 // stale, each job runs once, `status` is not wrongly healthy, and every node takes work again.
 import assert from 'node:assert/strict'
 import type { TestNode } from '../nodes.ts'
-import { type Acknowledged, Clients } from './clients.ts'
+import { Clients } from './clients.ts'
 import { Honesty, idleNodes } from './honesty.ts'
-import { type Fault, isInWindow, Runs } from './runs.ts'
+import { type Fault, Runs } from './runs.ts'
 import { Turns } from './turns.ts'
 
 const HOME = '/shared/home/demo'
 
-export const beyondWindow = (lost: Acknowledged[], faults: readonly Fault[]): Acknowledged[] =>
-  lost.filter(({ kind, atMs }) => kind !== 'job' || !isInWindow(atMs, faults))
-
 export interface Findings {
   readonly failures: readonly string[]
-  /** What the clients have done, and how many jobs were lost in the documented window. */
+  /** What the clients have done. */
   readonly counts: Readonly<Record<string, number>>
 }
 
@@ -44,9 +41,8 @@ export class Checker {
   /** Call it after `stop`. It throws if a client has never succeeded, as that would prove nothing. */
   async findings(faults: readonly Fault[]): Promise<Findings> {
     const lost = await this.#clients.losses(this.#nodes)
-    const beyond = beyondWindow(lost, faults)
     const failures = [
-      ...beyond.map((each) => `lost: ${JSON.stringify(each)}`),
+      ...lost.map((each) => `lost: ${JSON.stringify(each)}`),
       ...this.#turns.stale,
       ...this.#honesty.lies,
       ...(await this.#runs.violations(faults)),
@@ -57,12 +53,14 @@ export class Checker {
     const done = {
       file: count('file'),
       job: count('job'),
+      cancellation: count('cancellation'),
+      hold: count('hold'),
       object: count('object'),
       reads: this.#turns.reads,
       runs: this.#runs.submitted.size,
       healthy: this.#honesty.healthy,
     }
     assert.ok(Object.values(done).every(Boolean), JSON.stringify(done))
-    return { failures, counts: { ...done, inWindow: lost.length - beyond.length } }
+    return { failures, counts: done }
   }
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { TestNode } from '../nodes.ts'
 import { asUser } from '../shared.ts'
 
-export type Kind = 'file' | 'job' | 'object'
+export type Kind = 'file' | 'job' | 'cancellation' | 'hold' | 'object'
 
 export interface Acknowledged {
   readonly kind: Kind
@@ -15,6 +15,14 @@ export interface Acknowledged {
 const FILE_BYTES = 20_000
 const FOLDER = '/shared/home/demo'
 const PAUSE_MS = 1500
+
+const MAX_SERIAL = 99_999
+
+const changeJob = (name: string, command: string): string =>
+  asUser(
+    'demo',
+    `id=$(timeout 20 sbatch --parsable --begin now+1day -J ${name} --wrap true) && timeout 20 ${command} $id`,
+  )
 
 const sumOf = (name: string): string =>
   createHash('md5')
@@ -40,6 +48,17 @@ const KINDS: Record<
     write: (name) => asUser('demo', `timeout 20 sbatch --hold --wrap ': ${name}'`),
     list: 'ids=$(squeue -ht PENDING -o %i) && for id in $ids; do scontrol write batch_script $id - || :; done',
     line: (name) => `: ${name}`,
+  },
+  // SLURM forgets a cancelled job after five minutes, so each that is not pending counts.
+  cancellation: {
+    write: (name) => changeJob(name, 'scancel'),
+    list: `pending=$(squeue -ht PENDING -o %j) && seq -f op-%.0f ${MAX_SERIAL} | grep -vxF "$pending"`,
+    line: (name) => name,
+  },
+  hold: {
+    write: (name) => changeJob(name, 'scontrol hold'),
+    list: "squeue -ht PENDING -o '%j %r'",
+    line: (name) => `${name} JobHeldUser`,
   },
   object: {
     write: (name) =>
@@ -83,7 +102,7 @@ export class Clients {
     const lost = new Set<Acknowledged>()
     for (const [kind, { list, line }] of Object.entries(KINDS)) {
       // All nodes ask the same controller.
-      for (const node of kind === 'job' ? nodes.slice(0, 1) : nodes) {
+      for (const node of kind === 'file' || kind === 'object' ? nodes : nodes.slice(0, 1)) {
         const lines = new Set((await node.read(list)).split('\n'))
         for (const each of this.acknowledged) {
           if (each.kind === kind && !lines.has(line(each.name))) lost.add(each)

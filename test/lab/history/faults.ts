@@ -32,6 +32,11 @@ const onAll =
   (_, { nodes }) =>
     $`docker ${verb} ${nodes.map(({ container }) => container)}`
 
+const onEach =
+  (script: string): Act =>
+  (_, { nodes }) =>
+    Promise.all(nodes.map((node) => node.sh(script)))
+
 const withQuota =
   (quota: number): Act =>
   ({ container }) =>
@@ -43,6 +48,7 @@ const FAULTS = {
   cut: [onLinks(cutLink), onLinks(healLink)],
   fill: [(node) => fill(node, DATA_DISK), (node) => node.read(`rm ${DATA_DISK}/filler`)],
   starve: [withQuota(STARVED_QUOTA), withQuota(-1)],
+  crash: [onEach('systemctl kill --signal KILL slurmctld'), async () => undefined],
   blackout: [onAll('kill'), onAll('start')],
 } satisfies Record<string, [begin: Act, end: Act]>
 
@@ -77,6 +83,6 @@ export async function inject(
   const endMs = Date.now()
   for (const role of ['slurm', 'kubernetes']) await lab.cluster.ready(role)
   await recovered(lab)
-  const hit = name === 'blackout' ? lab.nodes : [node]
-  return { nodes: hit.map((each) => each.name), hitsLeader: hit.includes(leader), beginMs, endMs }
+  const hit = name === 'blackout' ? lab.nodes : name === 'crash' ? [] : [node]
+  return { nodes: hit.map((each) => each.name), beginMs, endMs }
 }

@@ -8,25 +8,18 @@ import { until } from '../wait.ts'
 export interface Fault {
   /** The names of the nodes that it has hit. */
   readonly nodes: readonly string[]
-  readonly hitsLeader: boolean
   readonly beginMs: number
   readonly endMs: number
 }
 
-/** docs/operate/slurm.md: before the leader fails, and while one that is cut off still runs. */
-const [BEFORE_MS, AFTER_MS] = [10_000, 10_000]
+/** A job's end takes a moment to be reported. */
+const REPORT_MS = 10_000
 /** Until SLURM has a node back that has returned, it may requeue that node's jobs. */
 const RETURN_MS = 60_000
 /** On each node's own disk, so that a fault of /shared hides nothing. A job has its own /tmp. */
 const LOG = '/var/local/history-runs'
 const PAUSE_MS = 7000
 const SECONDS = [2, 25, 6, 14]
-
-export const isInWindow = (atMs: number, faults: readonly Fault[]): boolean =>
-  faults.some(
-    ({ hitsLeader, beginMs }) =>
-      hitsLeader && atMs > beginMs - BEFORE_MS && atMs < beginMs + AFTER_MS,
-  )
 
 let serial = 0
 
@@ -99,16 +92,15 @@ export class Runs {
       const ends = own.length - starts.length
       const lengthMs = 1000 * (this.#seconds.get(name) ?? 0)
       const isExcused = ({ node, atMs }: { node: string; atMs: number }): boolean =>
-        isInWindow(atMs, faults) ||
         faults.some(
           ({ nodes, beginMs, endMs }) =>
             nodes.includes(node) &&
             atMs < endMs + RETURN_MS &&
-            atMs + lengthMs + BEFORE_MS > beginMs,
+            atMs + lengthMs + REPORT_MS > beginMs,
         )
       // One that had to run again must still come to its end.
       const isRight = ends >= 1 && starts.slice(0, -1).every(isExcused)
-      if (isRight || isInWindow(submittedMs, faults)) return []
+      if (isRight) return []
       const told = own.map(({ event, node, atMs }) => `${event} ${node} ${timeOf(atMs)}`)
       return [`${name}, submitted ${timeOf(submittedMs)}: ${told.join(', ') || 'never ran'}`]
     })
