@@ -85,10 +85,11 @@ export const TRIALS: readonly Trial[] = [
     suite: 'history',
     file: 'test/lab/history.test.ts',
     environment: (minutes) => ({ SECONDS: String(60 * (Number(minutes) || 30)) }),
-    row: ({ minutes, kill, freeze, cut, fill, blackout, file, job, object, inWindow, ...more }) =>
+    row: ({ minutes, kill, freeze, cut, fill, crash, blackout, file, job, object, ...more }) =>
       `${minutes} minutes on three nodes with ${kill} kills, ${freeze} freezes, ${cut} partitions, ` +
-      `${fill} full disks and ${blackout} stops of all nodes; acknowledged: ${file} files, ${job} jobs ` +
-      `and ${object} objects; ${inWindow} jobs were lost in the documented window; ` +
+      `${fill} full disks, ${crash} crashes of slurmctld and ${blackout} stops of all nodes; ` +
+      `acknowledged: ${file} files, ${job} jobs, ${more['cancellation']} cancellations, ` +
+      `${more['hold']} holds and ${object} objects; ` +
       `${more['reads']} reads in turns, and ${more['runs']} jobs that ran`,
   },
   {

@@ -33,6 +33,36 @@ async function death(): Promise<Pair> {
   return (await failover(cluster, 'env', `env ${PEER}`)) as [number, number]
 }
 
+const SBATCH = 'sbatch --hold --output /dev/null --wrap true >/dev/null'
+const emptyQueues = () =>
+  both(
+    (slurm) =>
+      `${slurm} scancel --user root; while test -n "$(${slurm} squeue -h)"; do sleep 0.25; done`,
+  )
+
+const submitMany = (count: number): Promise<Pair> =>
+  both((slurm) => `seq ${count} | xargs -P 10 -I _ ${slurm} ${SBATCH}`)
+
+const oneSbatch = (id: string, queued: number, moreMs: number): Row => ({
+  id,
+  title: `one \`sbatch\`, with ${queued} jobs queued`,
+  peer: `stock SLURM, which saves nothing first, plus ${moreMs} ms`,
+  unit: 's',
+  target: 1,
+  prepare: async () => {
+    await warmPeer()
+    await emptyQueues()
+    await submitMany(queued)
+  },
+  measure: async () => {
+    const [ours, stock] = await both(
+      (slurm) => `for run in $(seq 10); do ${slurm} ${SBATCH} || exit; done`,
+      10,
+    )
+    return [ours, stock + moreMs / 1000]
+  },
+})
+
 const STREAM = `
 import time
 from mpi4py import MPI
@@ -96,6 +126,20 @@ const ROWS: readonly Row[] = [
           `${slurm} sbatch --array 1-100 --output /dev/null --wrap true; while test -n "$(${slurm} squeue -h)"; do sleep 0.25; done`,
       ),
   },
+  oneSbatch('sbatch', 20, 100),
+  {
+    id: 'burst',
+    title: '1,000 `sbatch` calls from ten clients',
+    peer: 'stock SLURM',
+    unit: 's',
+    target: 2,
+    prepare: warmPeer,
+    measure: async () => {
+      await emptyQueues()
+      return submitMany(1000)
+    },
+  },
+  oneSbatch('sbatch-5000', 5000, 300),
   {
     id: 'mesh',
     title: 'MPI at 4 MiB over the mesh',
