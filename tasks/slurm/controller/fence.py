@@ -17,7 +17,7 @@ from cluster_os.system import Failure, log, read_json, run, write_file
 
 from . import job_processes, slurm
 
-POLL_S, ANSWER_S, FREEZE_AFTER_S = 5, 8, 30
+POLL_S, ANSWER_S, FREEZE_AFTER_S = 10, 8, 30
 # By job id, when it was frozen and the pids. It outlasts a restart of this program.
 FROZEN = Path("/run/cluster-os-slurm.frozen")
 FIELDS = "JobID:20,StartTime:12,BatchFlag:2,Requeue:2"

@@ -13,16 +13,18 @@ from . import slurm
 # A launch that is under way arrives within this time, unless its prolog waits.
 LAUNCH_S = 5
 BATCH_STEP = "4294967291"
-FIELDS = "JobID:20,BatchHost:80,BatchFlag:2,StartTime:12,Requeue:2"
+FIELDS = "JobID:20,BatchHost:80,BatchFlag:2,StartTime:12,Requeue:2,State:12,HetJobOffset:8"
 
 
 def missing(listing: str, node: str, here: Set[str], between: range) -> list[tuple[str, bool]]:
     """The ids, with whether they may be requeued. `between`: the times of the starts to look at."""
-    rows = [words for line in listing.splitlines() if len(words := line.split()) == 5]
+    rows = [words for line in listing.splitlines() if len(words := line.split()) == 7]
     return [
         (job, requeues == "1")
-        for job, host, is_batch, start, requeues in rows
-        if host == node and is_batch != "0" and job not in here and int(start) in between
+        for job, host, is_batch, start, requeues, state, part in rows
+        # Only the first part of a heterogeneous job has the script.
+        if (host, state) == (node, "RUNNING") and is_batch != "0" and part in ("N/A", "0")
+        if job not in here and int(start) in between
     ]
 
 

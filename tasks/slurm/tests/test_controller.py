@@ -153,7 +153,8 @@ def test_a_queue_warns_only_when_it_has_not_moved_for_a_while(nodes, jobs, close
 
 def test_only_a_batch_job_that_started_before_the_controller_and_is_not_here_is_missing():
     rows = ["1 a 1 150 1", "2 a 1 150 0", "3 a 1 150 1", "4 b 1 150 1", "5 a 0 150 0"]
-    listing = "\n".join([*rows, "6 a 1 99 1", "7 a 1 200 1"])
+    listing = "".join(f"{row} RUNNING N/A\n" for row in [*rows, "6 a 1 99 1", "7 a 1 200 1"])
+    listing += "8 a 1 150 1 CONFIGURING N/A\n9 a 1 150 1 RUNNING 1\n"
     assert launches.missing(listing, "a", {"3"}, range(100, 200)) == [("1", True), ("2", False)]
 
 
