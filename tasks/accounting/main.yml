@@ -35,7 +35,11 @@
   notify: Reload systemd
 
 - import_tasks: ../lib/packages.yml
-  vars: {packages_wanted: [slurmdbd, mariadb-server-core, mariadb-client, python3]}
+  vars: {packages_wanted: [slurmdbd, mariadb-server-core, mariadb-client, python3, gcc, libc6-dev]}
+
+# It holds slurmdbd's replies until the standbys have the jobs.
+- import_tasks: ../lib/native.yml
+  vars: {native_folder: /usr/local/lib/cluster-os-accounting, native_files: [replies.c]}
 
 # The agent starts it on the leader.
 - name: Keep slurmdbd from starting at boot

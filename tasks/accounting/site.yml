@@ -19,5 +19,8 @@
     - import_tasks: ../lib/reload.yml
       vars: {reload_units: [slurmdbd.service, 'cluster-os-accounting-*']}
 
+    - name: Restart with the library
+      command: systemctl try-restart --no-block slurmdbd.service # noqa command-instead-of-module
+
     - name: Reload slurmdbd
       command: systemctl try-reload-or-restart --no-block slurmdbd.service # noqa command-instead-of-module

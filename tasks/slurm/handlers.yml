@@ -14,7 +14,7 @@
 - name: Apply the rules for devices
   shell: udevadm control --reload && udevadm trigger --subsystem-match=kfd --subsystem-match=drm || true
 
-- name: Restart slurmctld
+- name: Restart with the library
   command: systemctl try-restart slurmctld.service # noqa command-instead-of-module
 
 - name: Reconfigure SLURM

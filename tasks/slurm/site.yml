@@ -12,7 +12,10 @@
     - import_tasks: install.yml
     - import_tasks: sleep.yml
     - import_tasks: configure.yml
-    - import_tasks: commits.yml
+    # It holds slurmctld's replies until the standbys have the change.
+    - import_tasks: ../lib/native.yml
+      vars: {native_folder: /usr/local/lib/cluster-os-slurm, native_files: [commit.h, queue.c, records.c, save.c, sockets.c]}
+      when: slurm_is_cluster
     - import_tasks: machine.yml
     - import_tasks: ssh-access.yml
     - import_tasks: start.yml

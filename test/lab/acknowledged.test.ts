@@ -1,4 +1,4 @@
-// What SLURM has acknowledged stays done, and no job runs twice at a time.
+// What SLURM or the operator's command has acknowledged stays done, and no job runs twice at a time.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
 import { rolesOn, split } from './agents.ts'
@@ -29,9 +29,9 @@ const stateOf = (id: string) => `ps -o stat= -p $(cat /tmp/pid-${id})`
 const withPid = (script: string) => `echo $$ >/tmp/pid-$SLURM_JOB_ID; ${script}`
 
 test.before(async () => {
-  cluster = await Cluster.start(3, 'users,slurm')
+  cluster = await Cluster.start(3, 'users,slurm,accounting')
   await cluster.join(...cluster.started.nodes)
-  await cluster.ready('slurm')
+  await cluster.ready('accounting')
   const config = 'users: {demo: {}}\n'
   const { exitCode, stderr } = await cluster.desired.applyWith(config, cluster.first, '--wait')
   assert.equal(exitCode, 0, stderr)
@@ -40,6 +40,7 @@ test.before(async () => {
 
 test.before.each(async () => {
   await cluster.ready('slurm', ({ copies }) => copies === 3)
+  await cluster.ready('accounting', ({ copies }) => copies === 3)
   leader = await cluster.leaderOf('slurm')
   others = cluster.up.filter((node) => node !== leader) as typeof others
   await untilThere(leader, 'test "$(sinfo -h -p all -t idle -o %D%t)" = 3idle')
@@ -115,6 +116,42 @@ test('a job whose launch was lost with the controller runs once', async () => {
   await heal()
   await untilState(leader, id, 'COMPLETED')
   await assertStartedOnce(cluster.up, [id])
+})
+
+const recorded = (id: string) => `sacct -nPX -j ${id} -o State | grep -x COMPLETED`
+
+test("a job stays in sacct when accounting's leader dies, also if that led SLURM", async () => {
+  const database = await cluster.leaderOf('accounting')
+  if (database !== leader) await database.read(`cluster-os role accounting move ${leader.name}`)
+  await cluster.ready('accounting', (now) => now.leader === leader.name && now.copies === 3)
+  const [first] = others
+  const shown = await submit(first, 'true', `-w ${first.name} -J 'ü"); --'`)
+  await untilThere(leader, `${recorded(shown)} && systemctl kill --signal STOP slurmdbd`)
+  // Its record is still in slurmctld's memory.
+  const queued = await submit(first, 'true', `-w ${first.name}`)
+  await untilState(first, queued, 'COMPLETED')
+  await cluster.kill(leader)
+  await untilThere(first, recorded(queued))
+  assert.equal(await first.read(`sacct -nP -j ${shown} -o JobName | head -n 2`), 'ü"); --\nbatch')
+  await cluster.restart(leader)
+})
+
+test('a change is refused while most voters are off, and otherwise outlasts its node', async () => {
+  const [first, second] = others
+  const apply = (users: string) => cluster.desired.applyWith(`users: {${users}}\n`, leader, '')
+  for (const node of others) await cluster.kill(node)
+  const refused = await apply('demo: {}, ghost: {}')
+  assert.match(
+    refused.stderr,
+    /is not applied: .*too few machines are on to keep it: switch on node/,
+  )
+  await cluster.restart(first)
+  await until('a change is taken', async () => (await apply('demo: {}, kept: {}')).exitCode === 0)
+  await Promise.all([leader, first].map((node) => cluster.kill(node)))
+  await cluster.restart(first, second)
+  await untilThere(second, 'cluster-os config show | grep kept')
+  await cluster.restart(leader)
+  assert.doesNotMatch(await leader.read('cluster-os config show'), /ghost/)
 })
 
 test('without the switch, jobs freeze and then go on', async () => {

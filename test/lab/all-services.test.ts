@@ -9,6 +9,7 @@ import { restoreTests } from './acceptance/backups.ts'
 import { deathTests } from './acceptance/deaths.ts'
 import { environmentTests } from './acceptance/environments.ts'
 import { homeTests } from './acceptance/homes.ts'
+import { hubSaveTests } from './acceptance/hub-saves.ts'
 import { kubernetesTests } from './acceptance/kubernetes.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { firstLessonTests } from './acceptance/lesson.ts'
@@ -40,6 +41,7 @@ homeTests(test, lab)
 kubernetesTests(test, lab)
 accidentTests(test, lab)
 firstLessonTests(test, lab)
+hubSaveTests(test, lab)
 restoreTests(test, lab)
 deathTests(test, lab)
 

@@ -6,6 +6,7 @@ While the two are equal, no other node has led since, so the database is at leas
 
 import filecmp
 import gzip
+import os
 import secrets
 import shutil
 import subprocess
@@ -17,7 +18,7 @@ from typing import IO
 
 from cluster_os.system import Failure, commit, read_text
 
-from .common import DUMP, DUMP_FAILURE, RUN, SETTINGS, STATE, last_line, run, write
+from .common import DUMP, DUMP_FAILURE, RECENT, RUN, SETTINGS, STATE, last_line, run, write
 
 DATABASE = STATE / "db"
 DUMP_TOKEN = STATE / "dump/token"
@@ -59,6 +60,7 @@ def load() -> None:
                 piped(["mariadb", OPTIONS, "slurm"], stdin=subprocess.PIPE) as pipe,
             ):
                 shutil.copyfileobj(source, pipe)
+                pipe.write(RECENT.read_bytes() if RECENT.exists() else b"")
             skip_row_numbers()
             write(LOADED, "")
             print("loaded the dump")
@@ -101,6 +103,7 @@ def write_dump() -> None:
     # Outside the dump's folder, so that no snapshot has half a file.
     draft = STATE / "dump.new"
     command = ["mariadb-dump", OPTIONS, "--single-transaction", "--skip-dump-date", "slurm"]
+    began = time.time()
     try:
         with (
             gzip.GzipFile(draft, "wb", compresslevel=3, mtime=0) as target,
@@ -109,6 +112,7 @@ def write_dump() -> None:
             shutil.copyfileobj(pipe, target)
         # A new file would go to the standbys, even with the same content.
         if not (DUMP.exists() and filecmp.cmp(draft, DUMP, shallow=False)):
+            os.utime(draft, (began, began))
             commit(draft, DUMP)
     finally:
         draft.unlink(missing_ok=True)

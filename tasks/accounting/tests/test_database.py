@@ -23,7 +23,7 @@ def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     (tmp_path / "cnf").write_text(f"[client-server]\nsocket={tmp_path}/sock\nskip_ssl\n")
     monkeypatch.setattr(database, "OPTIONS", f"--defaults-file={tmp_path}/cnf")
     monkeypatch.setattr(database, "RUN", tmp_path)
-    for name in ("DUMP", "DUMP_TOKEN", "OWN_TOKEN", "LOADED"):
+    for name in ("DUMP", "DUMP_TOKEN", "OWN_TOKEN", "LOADED", "RECENT"):
         monkeypatch.setattr(database, name, tmp_path / name)
     argv = [SERVER, database.OPTIONS, f"--datadir={tmp_path}", f"--user={tmp_path.owner()}"]
     argv += ["--skip-networking", "--skip-grant-tables", "--innodb-log-file-size=4M"]
@@ -39,3 +39,10 @@ def test_a_job_after_a_load_takes_no_row_number_of_a_job_that_the_dump_lacks(ser
     database.load()
     insert = "insert into slurm.`a-b_job_table` values (); select last_insert_id()"
     assert database.query(insert) == "1000008"
+
+
+def test_a_load_adds_the_rows_that_came_after_the_dump(server: None) -> None:
+    database.DUMP.write_bytes(gzip.compress(DUMP))
+    database.RECENT.write_text("replace into `a-b_job_table` values (7), (8);")
+    database.load()
+    assert database.query("select group_concat(job_db_inx) from slurm.`a-b_job_table`") == "7,8"

@@ -5,6 +5,7 @@ from pathlib import Path
 import assignment_pages
 import class_page
 import overview
+import saved_replies
 import student_page
 from certificate import CertificateHandler, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
@@ -29,6 +30,7 @@ c.JupyterHub.cleanup_servers = False
 # Each update of it is a write to etcd.
 c.JupyterHub.activity_resolution = 300
 c.JupyterHub.upgrade_db = True
+saved_replies.install()
 c.JupyterHub.allow_named_servers = True
 c.JupyterHub.named_server_limit_per_user = 3
 

@@ -7,6 +7,7 @@ import base64
 import gzip
 import json
 import os
+import select
 import signal
 import socket
 import sqlite3
@@ -24,6 +25,8 @@ ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 URL = f"https://{os.environ['KUBERNETES_SERVICE_HOST']}/api/v1/namespaces/jupyter/secrets/hub-state"
 TLS = ssl.create_default_context(cafile=ACCOUNT / "ca.crt")
 DATABASE, ME = Path("/state/jupyterhub.sqlite"), os.environ["HOSTNAME"]
+# saved_replies.py connects, and waits for the next save.
+SOCKET = DATABASE.with_name("keeper.socket")
 SAVE_S, REPORT_S, ATTEMPTS = 2, 20, 15
 MAX_BYTES = 2**20
 TRIM_TOKENS = """
@@ -99,6 +102,13 @@ def restore() -> None:
     DATABASE.write_bytes(gzip.decompress(base64.b64decode(kept)) if kept else b"")
 
 
+def await_clients(server: socket.socket) -> list[socket.socket]:
+    clients: list[socket.socket] = []
+    while select.select([server], [], [], 0 if clients else SAVE_S)[0]:
+        clients.append(server.accept()[0])
+    return clients
+
+
 def main() -> int:
     if DATABASE.exists():
         own()
@@ -106,22 +116,30 @@ def main() -> int:
         restore()
     for stale in DATABASE.parent.glob("*.pid"):
         stale.unlink()
+    SOCKET.unlink(missing_ok=True)
+    server = socket.socket(socket.AF_UNIX)
+    server.bind(str(SOCKET))
+    server.listen(1024)
     hub = subprocess.Popen(["jupyterhub", "-f", "/config/jupyterhub_config.py"], cwd="/state")
     signal.signal(signal.SIGTERM, lambda *_: hub.terminate())
     saved, is_running = b"", True
     saved_at = reported_at = time.time()
     try:
         while is_running:
-            time.sleep(SAVE_S)
+            clients, answer = await_clients(server), b""
             is_running = hub.poll() is None
             try:
                 if DATABASE.stat().st_size > 0:
                     saved = save(saved)
                 saved_at = reported_at = time.time()
+                answer = b"saved"
             except (OSError, sqlite3.Error) as error:
                 if time.time() - reported_at > REPORT_S:
                     report(str(error), saved_at)
                     reported_at = time.time()
+            for client in clients:
+                with client, suppress(OSError):
+                    client.send(answer)
     finally:
         hub.terminate()
     return hub.returncode

@@ -12,6 +12,8 @@ from . import slurm
 
 # A launch that is under way arrives within this time, unless its prolog waits.
 LAUNCH_S = 5
+# SLURM would put off by two minutes a start time that has passed when the requeue is through.
+SOON = "StartTime=now+5"
 BATCH_STEP = "4294967291"
 FIELDS = "JobID:20,BatchHost:80,BatchFlag:2,StartTime:12,Requeue:2,State:12,HetJobOffset:8"
 
@@ -44,6 +46,4 @@ def repeat(node: str, controller_start: int) -> None:
             log(f"the job {job} never arrived here, and is queued again")
             slurm.ask("scontrol", "update", f"JobId={job}", "Requeue=1")
             slurm.ask("scontrol", "requeue", job)
-            slurm.ask(
-                "scontrol", "update", f"JobId={job}", f"Requeue={requeues:d}", "StartTime=now"
-            )
+            slurm.ask("scontrol", "update", f"JobId={job}", f"Requeue={requeues:d}", SOON)

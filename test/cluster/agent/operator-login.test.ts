@@ -60,7 +60,7 @@ test('an operator speaks with a server that lets in its key, and it is told', as
   await lane.answer
   lane.end('hello')
   const said: Buffer[] = []
-  for await (const bytes of lane) said.push(bytes as Buffer)
+  for await (const bytes of lane) said.push(bytes)
   assert.equal(Buffer.concat(said).toString(), 'hello')
   assert.deepEqual(keys, [KEY])
   assert.deepEqual(logged, [

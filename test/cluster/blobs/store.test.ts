@@ -88,7 +88,7 @@ async function get(wire: Mux, digest: unknown, from?: unknown): Promise<Buffer> 
 
 async function read(lane: GateStream): Promise<Buffer> {
   const chunks: Buffer[] = []
-  for await (const chunk of lane) chunks.push(chunk as Buffer)
+  for await (const chunk of lane) chunks.push(chunk)
   return Buffer.concat(chunks)
 }
 

@@ -40,7 +40,7 @@ function echo(_ask: Head, lane: GateStream): void {
 
 async function all(lane: GateStream): Promise<Buffer> {
   const chunks: Buffer[] = []
-  for await (const chunk of lane) chunks.push(chunk as Buffer)
+  for await (const chunk of lane) chunks.push(chunk)
   return Buffer.concat(chunks)
 }
 

@@ -13,7 +13,7 @@ export const SNAPSHOT =
 
 /** Waits until the standbys have a dump in which a job has this name. */
 export async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {
-  const has = `sleep 1; tar -xzOf ${SNAPSHOT} ${DUMP} | zgrep -q ${name}`
+  const has = `sleep 1; tar --ignore-zeros -xzOf ${SNAPSHOT} ${DUMP} | zgrep -q ${name}`
   for (const node of standbys) await untilThere(node, has)
 }
 
@@ -46,7 +46,6 @@ function failoverTests(test: Suite, lab: ServicesLab): void {
       await untilRecorded(lab, finished, 'COMPLETED')
       const running = await sbatch(lab, 'demo', 'sleep 900', `--nodelist ${node.name} -J ${name}`)
       await untilState(node, running, 'RUNNING')
-      await untilCopied([node, third], name)
       // No standby may start the database, so that the next job surely starts without it.
       const unit = 'cluster-os-accounting-db.service'
       const hold = `mkdir -p /run/systemd/system/${unit}.d; cd /run/systemd/system/${unit}.d

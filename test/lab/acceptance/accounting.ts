@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { untilState } from '../jobs.ts'
 import { untilThere } from '../wait.ts'
+import { SNAPSHOT } from './accounting-faults.ts'
 import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded, withVariables } from './slurm.ts'
 
@@ -64,6 +65,15 @@ export function dumpTests(test: Suite, lab: ServicesLab): void {
   test('slurmdbd has its purge limits in days, so it applies them every night', async () => {
     const config = await lab.node.read('sacctmgr show configuration')
     assert.match(config, /^PurgeJobAfter += 397 days.*^PurgeStepAfter += 397 days/ms)
+  })
+
+  test('a standby has a job by the time that sacct shows it', async () => {
+    const name = `copied-${Date.now()}`
+    await untilRecorded(lab, await sbatch(lab, 'demo', 'true', `-J ${name}`), 'COMPLETED')
+    const has = `tar --ignore-zeros -xzOf ${SNAPSHOT} --wildcards '*/recent-v1.sql' | grep -q ${name}`
+    const standbys = lab.othersOf(await lab.cluster.leaderOf('accounting'))
+    const answers = await Promise.all(standbys.map((node) => node.sh(has)))
+    assert.ok(answers.some(({ exitCode }) => exitCode === 0))
   })
 
   test('a failed dump shows in status, and clears once the dump is current', async () => {

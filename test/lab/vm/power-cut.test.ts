@@ -77,7 +77,7 @@ test('the queue and its scripts survive a power cut just after a failover', asyn
   await untilLedBy('node2')
   const submit = 'sbatch --hold -J job-$n -w node1 -o /dev/null --wrap "echo $n >>/tmp/ran"'
   await voter.read(`for n in $(seq ${JOBS}); do ${submit}; done`)
-  const queue = `tar -xzOf "$(ls -t ${SPOOL}/*-*.gz | head -n 1)" var/lib/slurm/slurmctld/job_state`
+  const queue = `tar --ignore-zeros -xzOf "$(ls -t ${SPOOL}/*-*.gz | head -n 1)" var/lib/slurm/slurmctld/job_state`
   await guest.until(`${queue} | grep -q job-${JOBS}`)
   await room.until(
     `cluster-os roles --json | python3 -c 'import json, sys; sys.exit(len(json.load(sys.stdin)["voters"]) < 3)'`,

@@ -2,7 +2,11 @@
 // times, and writing signed statements for members.
 
 import { dirname, join, resolve } from 'node:path'
-import { ACCEPTED_RESULTS, NOT_STORED } from '../../cluster/agent/control/add-statement.ts'
+import {
+  ACCEPTED_RESULTS,
+  NOT_STORED,
+  TOO_FEW_HOLD,
+} from '../../cluster/agent/control/add-statement.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
 import { openKey } from '../../cluster/identity/encrypted-key.ts'
@@ -194,7 +198,8 @@ export async function printHandOut(
   const [said = 'the agent gave no answer for it'] = taken
   if (ACCEPTED_RESULTS.includes(said))
     return context.write('accepted; propagating to all members\n')
-  if (said.startsWith(NOT_STORED)) return context.writeError(`${escapeLine(said)}\n`)
+  if (said.startsWith(NOT_STORED) || said.startsWith(TOO_FEW_HOLD))
+    return context.writeError(`${escapeLine(said)}\n`)
   throw new ClusterError('ADMISSION', `the cluster did not accept it: ${said}`, {
     hint: 'see who may sign it: cluster-os operator list',
   })

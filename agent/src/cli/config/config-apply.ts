@@ -2,7 +2,11 @@
 // agent, which gossips it. Without an agent, it writes the signed document to a file, which can be
 // applied on a member without a key.
 
-import { NOT_STORED, UNKNOWN_OPERATOR } from '../../cluster/agent/control/add-statement.ts'
+import {
+  NOT_STORED,
+  TOO_FEW_HOLD,
+  UNKNOWN_OPERATOR,
+} from '../../cluster/agent/control/add-statement.ts'
 import { giveBlob } from '../../cluster/blobs/small-blobs.ts'
 import { askIfThere, askOnce } from '../../cluster/client/control-client.ts'
 import { peersOf } from '../../cluster/client/gate-client.ts'
@@ -197,10 +201,17 @@ async function handIn(
   const [word = 'the agent gave no answer for it'] = taken
   if (word === 'taken' || word === 'known') return
   if (word.startsWith(NOT_STORED)) return context.writeError(`${word}\n`)
+  if (word.startsWith(TOO_FEW_HOLD)) {
+    throw new ClusterError('DESIRED', `version ${config.body.version} is ${word}`, {
+      hint: 'see cluster-os status there; when it is healthy, check: cluster-os config history',
+    })
+  }
   throw new ClusterError('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
     hint: word.includes(UNKNOWN_OPERATOR)
       ? 'register the operator first: cluster-os statement add operator.statement, from its folder'
-      : 'compare it with the active configuration, then apply it again: cluster-os config diff FILE',
+      : word.includes('too few machines')
+        ? 'if they are lost for good: cluster-os voters reset --to NODE'
+        : 'compare it with the active configuration, then apply it again: cluster-os config diff FILE',
   })
 }
 

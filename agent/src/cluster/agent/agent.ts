@@ -23,14 +23,13 @@ import { type AgentSettings, bySetting, waiting } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { type Address, addressKey } from '../protocol/encoding/address.ts'
 import { type NodeId, nodeIdOf } from '../protocol/encoding/node-id.ts'
-import type { Statement } from '../protocol/statement.ts'
 import type { RoundScheduler } from '../reconciler/scheduler/rounds.ts'
-import { ACCEPTED_RESULTS, addStatement, NOT_STORED } from './control/add-statement.ts'
 import { logLine, timedEvent } from './control/events.ts'
 import { MetricsServer } from './control/metrics-server.ts'
 import { answerTraces } from './control/revocation-audit.ts'
 import { answerRequest, type ControlPort, type TimedEvent } from './control/server.ts'
 import { Overview } from './control/status.ts'
+import { Submissions } from './control/submissions.ts'
 import { makeGate, meshAddresses, type Network, withMesh } from './gate-setup.ts'
 import { Driver } from './gossip-driver.ts'
 import { makeGossip, peerAddressesOf } from './gossip-setup.ts'
@@ -95,6 +94,7 @@ class Agent implements ControlPort {
   readonly #network: Network
   readonly #gate: Gate
   readonly #desired: DesiredState
+  readonly #submissions: Submissions
   readonly #figures = new MetricsServer()
   readonly #reconciler: Reconciler
   readonly #listeners = new Set<(event: TimedEvent) => void>()
@@ -119,7 +119,7 @@ class Agent implements ControlPort {
     this.#port = port
     this.#store = new Store(settings.identity)
     this.#membership = port.join(this.#store)
-    const seed = this.#store.seed()
+    const [seed, folder] = [this.#store.seed(), settings.gate]
     this.#id = nodeIdOf(publicKeyOf(seed))
     this.#trustStore = new TrustStore({
       clusterId: this.#membership.clusterId,
@@ -177,10 +177,24 @@ class Agent implements ControlPort {
       bundles: this.#reconciler.bundles,
       services: this.#reconciler.services,
     })
-    const { gate: folder } = settings
+    this.#submissions = this.#makeSubmissions()
     answerTraces(this.#gate.calls, { clock: this.#clock, folder, overview: this.overview })
     this.ended = new Promise((resolve) => {
       this.#end = resolve
+    })
+  }
+
+  #makeSubmissions(): Submissions {
+    return new Submissions({
+      clock: this.#clock,
+      self: this.#id,
+      gate: this.#gate,
+      trustStore: this.#trustStore,
+      desired: this.#desired,
+      roles: () => this.overview.roles(),
+      take: (statement) =>
+        this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false,
+      write: () => this.#memory.write(),
     })
   }
 
@@ -303,18 +317,8 @@ class Agent implements ControlPort {
     this.#clock.after(0, () => void this.close())
   }
 
-  async add(statements: readonly string[]): Promise<readonly string[]> {
-    const take = (statement: Statement): boolean =>
-      this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false
-    const answers = statements.map((text) =>
-      addStatement(new Uint8Array(Buffer.from(text, 'base64')), this.#trustStore, take),
-    )
-    // Write before replying: a confirmed revocation must survive a power cut on all nodes.
-    const failure = await this.#memory.write()
-    if (failure === undefined) return answers
-    return answers.map((word) =>
-      ACCEPTED_RESULTS.includes(word) ? `${NOT_STORED}: ${failure}` : word,
-    )
+  add(statements: readonly string[]): Promise<readonly string[]> {
+    return this.#submissions.add(statements)
   }
 
   onEvent(listener: (event: TimedEvent) => void): (() => void) | undefined {

@@ -157,8 +157,8 @@ export class DesiredState {
     if (other === undefined || !isTwice) return undefined
     return (
       `another document was signed as version ${other.version} of the configuration too, by ` +
-      `${this.#port.nameOf(other.signer)} on ${utcText(other.date)}, and is ignored; this happens when two ` +
-      'clusters meet: members that had it still show it, see cluster-os config history'
+      `${this.#port.nameOf(other.signer)} on ${utcText(other.date)}, and is ignored; a change was not confirmed, or two ` +
+      'clusters have met: members that had it still show it, see cluster-os config history'
     )
   }
 

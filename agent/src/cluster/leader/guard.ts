@@ -3,7 +3,7 @@
 // alive.
 
 import { join } from 'node:path'
-import { serveUnix } from '../../shared/net/unix.ts'
+import { serveUnix, type UnixServer } from '../../shared/net/unix.ts'
 import { makeFolders, readTextIfThere, removeFile, writeAtomic } from '../../shared/sys/files.ts'
 import { streamProgram } from '../../shared/sys/pipe.ts'
 import { runProgram } from '../../shared/sys/process.ts'
@@ -82,6 +82,17 @@ function commandOf(
 export const snapshotFailure = (run: string): string | undefined =>
   readTextIfThere(join(run, 'unsaved'))
 
+/** Answers each line with `ok`, or with the reason why the commit has failed. */
+const serveCommits = (path: string, commit: () => Promise<void>): Promise<UnixServer> =>
+  serveUnix(path, (_, answer) => {
+    void commit()
+      .then(
+        () => 'ok',
+        (error: Error) => error.message,
+      )
+      .then((text) => answer.write(text) && answer.end())
+  })
+
 /**
  * `readyOf`: the `leader_ready` program; its path changes with each bundle. `commit`: the service
  * waits for its last snapshot to be safe.
@@ -121,14 +132,7 @@ export function systemdGuard(
       await stopUnit()
       removeFile(join(run, 'health'))
       if (!isWanted) return 'stopped'
-      const commits = await serveUnix(join(run, 'commit'), (_, answer) => {
-        void commit()
-          .then(
-            () => 'ok',
-            (error: Error) => error.message,
-          )
-          .then((text) => answer.write(text) && answer.end())
-      })
+      const commits = await serveCommits(join(run, 'commit'), commit)
       const { input, output, ending } = streamProgram(commandOf(unit, role, environment))
       output.end()
       input.resume()

@@ -14,6 +14,8 @@ import {
 export const ACCEPTED_RESULTS = ['taken', 'known']
 /** Replaces an accepted result if the statement could not be written to disk. */
 export const NOT_STORED = 'in force, and gone once this machine stops'
+/** Replaces an accepted result if most voters have not stored the statement. Their names follow. */
+export const TOO_FEW_HOLD = 'in force here, but not safe until it reaches'
 
 /**
  * Returns `taken`, `known`, or the reason for refusal. `take` adds the statement to the trust store

@@ -42,6 +42,10 @@ export class OperatorStatements {
     return this.#revocations.has('operator', operatorKey)
   }
 
+  isValid(config: ConfigStatement): boolean {
+    return this.#refusalOf(config) === undefined
+  }
+
   add(config: ConfigStatement): Ordered {
     const before = this.#config
     const refusal = this.#refusalOf(config)

@@ -1,0 +1,94 @@
+// A library for slurmdbd: a reply that follows a change waits until ../commit has succeeded. Until
+// then slurmctld keeps its message, and would send it to a successor. sacct's replies wait too, so
+// that it shows nothing that can be lost.
+#include <dlfcn.h>
+#include <errno.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { ATTEMPTS = 30, PAUSE_FACTOR = 4, MAX_PAUSE_S = 5 };
+
+static _Thread_local bool has_changed;
+static pthread_mutex_t counting = PTHREAD_MUTEX_INITIALIZER;
+static unsigned long changes;
+static _Atomic unsigned long committed;
+// True where this version of slurmdbd does not tell of its changes.
+static bool holds_all;
+// The unit's other programs load the library too.
+static bool is_slurmdbd;
+static ssize_t (*plain_write)(int, const void *, size_t);
+static int (*plain_commit)(void *, bool);
+
+int acct_storage_g_commit(void *connection, bool is_kept) {
+  has_changed |= is_kept;
+  if (!is_kept) return plain_commit(connection, is_kept);
+  pthread_mutex_lock(&counting);
+  int error = plain_commit(connection, is_kept);
+  changes++;
+  pthread_mutex_unlock(&counting);
+  return error;
+}
+
+static unsigned long count_changes(void) {
+  pthread_mutex_lock(&counting);
+  unsigned long count = changes += holds_all;
+  pthread_mutex_unlock(&counting);
+  return count;
+}
+
+[[gnu::constructor]] static void start(void) {
+  plain_commit = dlsym(RTLD_NEXT, "acct_storage_g_commit");
+  is_slurmdbd = !strcmp(program_invocation_short_name, "slurmdbd");
+  holds_all = !plain_commit;
+}
+
+static double now(void) {
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  return time.tv_sec + time.tv_nsec / 1e9;
+}
+
+static _Atomic double due;
+
+// Whether the changes up to now are committed.
+static bool commit(void) {
+  static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+  unsigned long wanted = count_changes();
+  if (committed >= wanted) return true;
+  pthread_mutex_lock(&lock);
+  if (committed < wanted) {
+    unsigned long covered = count_changes();
+    double began = now();
+    if (!system("exec \"$CLUSTER_OS_COMMIT\"")) committed = covered;
+    due = now() + PAUSE_FACTOR * (now() - began);
+  }
+  pthread_mutex_unlock(&lock);
+  return committed >= wanted;
+}
+
+static bool is_client(int fd) {
+  int domain = 0;
+  getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &domain, &(socklen_t){sizeof domain});
+  return domain == AF_INET || domain == AF_INET6;
+}
+
+ssize_t write(int fd, const void *bytes, size_t size) {
+  bool is_reply = is_slurmdbd && is_client(fd);
+  if (is_reply && (has_changed || holds_all)) {
+    // Commits take at most a fifth of the time. slurmctld sends more in each message meanwhile.
+    double wait = due - now();
+    if (wait > 0) usleep(1e6 * (wait < MAX_PAUSE_S ? wait : MAX_PAUSE_S));
+    for (int attempt = 1; !commit(); attempt++, sleep(1))
+      if (attempt == ATTEMPTS) return errno = EPIPE, -1;
+    has_changed = false;
+  } else if (is_reply) {
+    // A question is answered also while no standby is there.
+    commit();
+  }
+  if (!plain_write) plain_write = dlsym(RTLD_NEXT, "write");
+  return plain_write(fd, bytes, size);
+}
