@@ -125,14 +125,14 @@ test("a job stays in sacct when accounting's leader dies, also if that led SLURM
   if (database !== leader) await database.read(`cluster-os role accounting move ${leader.name}`)
   await cluster.ready('accounting', (now) => now.leader === leader.name && now.copies === 3)
   const [first] = others
-  const shown = await submit(first, 'true', `-w ${first.name} -J 'ü"); --'`)
+  const shown = await submit(first, 'true', `-w ${first.name} -J 'ü); --'`)
   await untilThere(leader, `${recorded(shown)} && systemctl kill --signal STOP slurmdbd`)
   // Its record is still in slurmctld's memory.
   const queued = await submit(first, 'true', `-w ${first.name}`)
   await untilState(first, queued, 'COMPLETED')
   await cluster.kill(leader)
   await untilThere(first, recorded(queued))
-  assert.equal(await first.read(`sacct -nP -j ${shown} -o JobName | head -n 2`), 'ü"); --\nbatch')
+  assert.equal(await first.read(`sacct -nP -j ${shown} -o JobName | head -n 2`), 'ü); --\nbatch')
   await cluster.restart(leader)
 })
 

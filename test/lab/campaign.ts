@@ -87,7 +87,8 @@ export const TRIALS: readonly Trial[] = [
     environment: (minutes) => ({ SECONDS: String(60 * (Number(minutes) || 30)) }),
     row: ({ minutes, kill, freeze, cut, fill, crash, blackout, file, job, object, ...more }) =>
       `${minutes} minutes on three nodes with ${kill} kills, ${freeze} freezes, ${cut} partitions, ` +
-      `${fill} full disks, ${crash} crashes of slurmctld and ${blackout} stops of all nodes; ` +
+      `${fill} full disks, ${crash} crashes of slurmctld and ${blackout} stops of all nodes, ` +
+      `and during repairs ${more['cutInRepair']} more partitions and ${more['blackoutInRepair']} more stops; ` +
       `acknowledged: ${file} files, ${job} jobs, ${more['cancellation']} cancellations, ` +
       `${more['hold']} holds and ${object} objects; ` +
       `${more['reads']} reads in turns, and ${more['runs']} jobs that ran`,

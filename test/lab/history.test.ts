@@ -36,7 +36,7 @@ async function breakAtRandom(untilMs: number, count: (name: string) => void): Pr
     if (deck.length === 0) deck = random.shuffled(FAULT_NAMES)
     const name = deck.pop() as FaultName
     const victim = lab.nodes[random.below(4)]
-    await sleep(5000 + random.below(15_000))
+    await sleep(5000 + random.below(10_000))
     faults.push(await inject(lab, name, 5000 + random.below(40_000), victim))
     count(name)
   }

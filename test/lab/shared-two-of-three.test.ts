@@ -132,4 +132,25 @@ test('a file that a server was creating when it was killed can be opened and del
   await untilSafe(cluster, one, two, three)
 })
 
+test('a split brain is named by status, and each version stays until the operator chooses', async () => {
+  await one.read('echo same >/shared/public/split; sync /shared/public/split')
+  // Each copy changes, and blames all three.
+  const blame = `for id in $(sed -n 's/^brick-id=//p' /var/lib/glusterd/vols/shared/bricks/*); do
+    setfattr -n trusted.afr.$id -v 0x000000010000000000000000 $file; done`
+  const queue = `gfid=$(getfattr --only-values -n glusterfs.gfid.string /shared/public/split)`
+  for (const node of [one, two, three]) await node.read(`${queue}; echo $gfid >/run/gfid`)
+  for (const node of [one, two, three]) {
+    const brick = await brickOf(node)
+    await node.read(`file=${brick}/public/split; hostname >$file; ${blame}
+      touch ${brick}/.glusterfs/indices/xattrop/$(cat /run/gfid)`)
+  }
+  await untilThere(one, "cluster-os status | grep 'all are kept: /shared/public/split'")
+  for (const node of [one, two, three])
+    await node.read(`cp ${await brickOf(node)}/public/split /shared/public/split.$(hostname)`)
+  const brick = `$(gluster volume info | sed -n 's/^Brick1: //p')`
+  await one.read(`gluster volume heal shared split-brain source-brick ${brick} /public/split`)
+  await untilSafe(cluster, one, two, three)
+  assert.equal(await two.read('cat /shared/public/split.*'), 'node1\nnode2\nnode3')
+})
+
 test.run()

@@ -16,7 +16,7 @@ from cluster_os.system import Failure, read_text, run, succeeds, write_file
 from . import heal_queue
 from .changes import connections
 from .home_files import is_skeleton
-from .system import NAME, STATE, read_settings, set_enabled, wait_until
+from .system import MOUNT, NAME, STATE, read_settings, set_enabled, wait_until
 from .view import ADDRESS, View, Volume, matches
 
 UNIT = "glusterd.service"
@@ -83,6 +83,8 @@ class Health:
     connected: tuple[str, ...]
     pending: int
     split: int
+    # The paths of some of those files.
+    split_files: tuple[str, ...] = ()
 
 
 def command(*words: str) -> str:
@@ -207,7 +209,17 @@ def health() -> Health | None:
     connected = re.findall(r"^Brick ([0-9.]+):.*\nStatus: Connected", text, re.MULTILINE)
     # The query lists the index first. A folder that is healed meanwhile queues its files after that.
     queued = count_queued(local) if local and local.volume.filling else 0
-    return Health(tuple(connected), max(pending + healing, queued), split)
+    names: list[str] = []
+    if split:
+        with suppress(Failure):
+            names = split_files(run(*gluster, "volume", "heal", NAME, "info", "split-brain"))
+    return Health(tuple(connected), max(pending + healing, queued), split, tuple(names))
+
+
+def split_files(listing: str) -> list[str]:
+    """Each server lists them. A file whose path it does not know has its gfid instead."""
+    found = set(re.findall(r"(?m)^(/.*|<gfid:.*)$", listing))
+    return [str(MOUNT) * name.startswith("/") + name for name in sorted(found)]
 
 
 def health_stamp() -> object:

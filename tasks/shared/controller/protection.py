@@ -16,6 +16,7 @@ from .view import View
 
 # Files that are being written are always a moment behind, and a returning server takes a while.
 BEHIND_S = 600
+FILES_SHOWN, MAX_PATH = 3, 60
 
 
 class Protection:
@@ -85,7 +86,10 @@ class Protection:
             what = f"the copy on {view.names(away)} is not in use"
             fix = "switch that machine on, or remove it if it is dead"
         elif health and health.split:
-            what, fix = "the copies of some files differ", f"{heal} split-brain"
+            shown = [name[-MAX_PATH:] for name in health.split_files[:FILES_SHOWN]]
+            more = " and others" * (len(health.split_files) > FILES_SHOWN)
+            what = f"the copies differ, and all are kept: {', '.join(shown) or 'some files'}{more}"
+            fix = "choose one: see docs/operate/storage.md#when-copies-differ"
         elif time.time() - self._whole_at > BEHIND_S:
             what, fix = "a copy has been behind for over 10 minutes", heal
         else:

@@ -2,20 +2,13 @@
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { untilState } from '../jobs.ts'
-import type { TestNode } from '../nodes.ts'
-import { until, untilThere } from '../wait.ts'
+import { until } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded } from './slurm.ts'
 
 export const DUMP = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
 export const SNAPSHOT =
   '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
-
-/** Waits until the standbys have a dump in which a job has this name. */
-export async function untilCopied(standbys: readonly TestNode[], name: string): Promise<void> {
-  const has = `sleep 1; tar --ignore-zeros -xzOf ${SNAPSHOT} ${DUMP} | zgrep -q ${name}`
-  for (const node of standbys) await untilThere(node, has)
-}
 
 function failoverTests(test: Suite, lab: ServicesLab): void {
   test.campaign('an orderly move of the accounting leader loses no job', async () => {
@@ -41,10 +34,9 @@ function failoverTests(test: Suite, lab: ServicesLab): void {
     async () => {
       const leader = await lab.cluster.leaderOf('accounting')
       const [node, third] = lab.othersOf(leader)
-      const name = `copied-${Date.now()}`
       const finished = await sbatch(lab, 'demo', 'true')
       await untilRecorded(lab, finished, 'COMPLETED')
-      const running = await sbatch(lab, 'demo', 'sleep 900', `--nodelist ${node.name} -J ${name}`)
+      const running = await sbatch(lab, 'demo', 'sleep 900', `--nodelist ${node.name}`)
       await untilState(node, running, 'RUNNING')
       // No standby may start the database, so that the next job surely starts without it.
       const unit = 'cluster-os-accounting-db.service'

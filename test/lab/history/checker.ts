@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import type { TestNode } from '../nodes.ts'
 import { Clients } from './clients.ts'
 import { Honesty, idleNodes } from './honesty.ts'
+import { Races, splitFiles } from './races.ts'
 import { type Fault, Runs } from './runs.ts'
 import { Turns } from './turns.ts'
 
@@ -20,6 +21,7 @@ export class Checker {
   readonly #nodes: readonly TestNode[]
   readonly #clients: Clients
   readonly #turns: Turns
+  readonly #races: Races
   readonly #runs: Runs
   readonly #honesty: Honesty
 
@@ -28,13 +30,14 @@ export class Checker {
     this.#nodes = nodes
     this.#clients = new Clients(nodes)
     this.#turns = new Turns(nodes, HOME)
+    this.#races = new Races(nodes, HOME)
     this.#runs = new Runs(nodes)
     this.#honesty = new Honesty(nodes, probes)
     this.#runs.start()
   }
 
   async stop(): Promise<void> {
-    const all = [this.#clients, this.#turns, this.#runs, this.#honesty]
+    const all = [this.#clients, this.#turns, this.#races, this.#runs, this.#honesty]
     await Promise.all(all.map((each) => each.stop()))
   }
 
@@ -44,6 +47,7 @@ export class Checker {
     const failures = [
       ...lost.map((each) => `lost: ${JSON.stringify(each)}`),
       ...this.#turns.stale,
+      ...(await splitFiles(this.#nodes[0] as TestNode, HOME)).map((line) => `split: ${line}`),
       ...this.#honesty.lies,
       ...(await this.#runs.violations(faults)),
       ...(await idleNodes(this.#nodes)).map((name) => `${name} takes no work`),
@@ -57,6 +61,7 @@ export class Checker {
       hold: count('hold'),
       object: count('object'),
       reads: this.#turns.reads,
+      races: this.#races.rounds,
       runs: this.#runs.submitted.size,
       healthy: this.#honesty.healthy,
     }

@@ -14,7 +14,7 @@ export interface Acknowledged {
 
 const FILE_BYTES = 20_000
 const FOLDER = '/shared/home/demo'
-const PAUSE_MS = 1500
+const PAUSE_MS = 1200
 
 const MAX_SERIAL = 99_999
 

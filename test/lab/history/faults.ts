@@ -42,6 +42,22 @@ const withQuota =
   ({ container }) =>
     $`docker update --cpu-quota=${quota} ${container}`
 
+/** A node's copy of /shared is being repaired by this time after its start. */
+const REPAIR_MS = 12_000
+const RELAPSE_MS = 12_000
+
+/** Starts the node, and hits another while the repair goes on. */
+const relapse =
+  (begin: Act, end: Act): Act =>
+  async (node, lab) => {
+    const [other] = lab.othersOf(node)
+    await $`docker start ${node.container}`
+    await sleep(REPAIR_MS)
+    await begin(other, lab)
+    await sleep(RELAPSE_MS)
+    await end(other, lab)
+  }
+
 const FAULTS = {
   kill: [(node) => node.kill(), ({ container }) => $`docker start ${container}`],
   freeze: [freeze, ({ container }) => $`docker unpause ${container}`],
@@ -50,6 +66,8 @@ const FAULTS = {
   starve: [withQuota(STARVED_QUOTA), withQuota(-1)],
   crash: [onEach('systemctl kill --signal KILL slurmctld'), async () => undefined],
   blackout: [onAll('kill'), onAll('start')],
+  cutInRepair: [(node) => node.kill(), relapse(onLinks(cutLink), onLinks(healLink))],
+  blackoutInRepair: [(node) => node.kill(), relapse(onAll('kill'), onAll('start'))],
 } satisfies Record<string, [begin: Act, end: Act]>
 
 export type FaultName = keyof typeof FAULTS
@@ -83,6 +101,6 @@ export async function inject(
   const endMs = Date.now()
   for (const role of ['slurm', 'kubernetes']) await lab.cluster.ready(role)
   await recovered(lab)
-  const hit = name === 'blackout' ? lab.nodes : name === 'crash' ? [] : [node]
+  const hit = name.startsWith('blackout') ? lab.nodes : name === 'crash' ? [] : [node]
   return { nodes: hit.map((each) => each.name), beginMs, endMs }
 }

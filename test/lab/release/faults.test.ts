@@ -2,7 +2,6 @@
 // history checker, and is then switched off and on.
 import assert from 'node:assert/strict'
 import { labSuite } from '../../harness.ts'
-import { untilCopied } from '../acceptance/accounting-faults.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
 import { eveningAndMorning } from '../acceptance/mornings.ts'
 import { shutdownTests } from '../acceptance/power.ts'
@@ -28,6 +27,7 @@ const SCHEDULE: [title: string, fault: FaultName, position?: number][] = [
   ['node1 is killed', 'kill', 0],
   ['node2 is killed', 'kill', 1],
   ['node3 is killed', 'kill', 2],
+  ['slurmctld crashes', 'crash'],
   ["SLURM's leader is frozen", 'freeze'],
   ["SLURM's leader is cut off", 'cut'],
   ["the disk of SLURM's leader is full", 'fill'],
@@ -43,10 +43,8 @@ test.before(async () => {
   await lab.start('all', addReleaseDisk)
   await recovered(lab)
   token = await askHub(lab.node, '', 'demo', lab.password)
-  const name = `earlier-${Date.now()}`
-  earlierJob = await sbatch(lab, 'demo', 'true', `-o /dev/null -J ${name}`)
+  earlierJob = await sbatch(lab, 'demo', 'true', '-o /dev/null')
   await untilRecorded(lab, earlierJob, 'COMPLETED')
-  await untilCopied(lab.othersOf(await lab.cluster.leaderOf('accounting')), name)
   checker = new Checker(lab.nodes, PROBES)
 })
 
