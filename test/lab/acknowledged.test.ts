@@ -1,5 +1,6 @@
 // What SLURM or the operator's command has acknowledged stays done, and no job runs twice at a time.
 import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { labSuite } from '../harness.ts'
 import { rolesOn, split } from './agents.ts'
 import { Cluster } from './cluster.ts'
@@ -13,11 +14,13 @@ import {
   untilState,
 } from './jobs.ts'
 import { LAB_LIMIT_MS, type TestNode } from './nodes.ts'
+import { untilSafe } from './shared.ts'
 import { until, untilThere } from './wait.ts'
 
-const test = labSuite('lab/acknowledged', { campaign: true, timeoutMs: LAB_LIMIT_MS })
+const test = labSuite('lab/acknowledged', { campaign: true, timeoutMs: 2 * LAB_LIMIT_MS })
 
 const HALT = 'systemctl kill --signal STOP slurmctld'
+const SWITCH_OFF_S = Number(process.env['SECONDS'] ?? 300)
 const SPOOL = '/var/lib/cluster-os/state/services/slurm'
 
 let cluster: Cluster
@@ -29,7 +32,7 @@ const stateOf = (id: string) => `ps -o stat= -p $(cat /tmp/pid-${id})`
 const withPid = (script: string) => `echo $$ >/tmp/pid-$SLURM_JOB_ID; ${script}`
 
 test.before(async () => {
-  cluster = await Cluster.start(3, 'users,slurm,accounting')
+  cluster = await Cluster.start(3, 'users,shared,slurm,accounting')
   await cluster.join(...cluster.started.nodes)
   await cluster.ready('accounting')
   const config = 'users: {demo: {}}\n'
@@ -41,6 +44,7 @@ test.before(async () => {
 test.before.each(async () => {
   await cluster.ready('slurm', ({ copies }) => copies === 3)
   await cluster.ready('accounting', ({ copies }) => copies === 3)
+  await untilSafe(cluster, ...cluster.up)
   leader = await cluster.leaderOf('slurm')
   others = cluster.up.filter((node) => node !== leader) as typeof others
   await untilThere(leader, 'test "$(sinfo -h -p all -t idle -o %D%t)" = 3idle')
@@ -160,32 +164,35 @@ test('without the switch, jobs freeze and then go on', async () => {
   await untilThere(first, `test -s /tmp/pid-${id}`)
   await split([first], [leader, second])
   await split([second], [leader])
-  await untilThere(first, `${stateOf(id)} | grep ^T`)
+  await Promise.all([untilThere(first, `${stateOf(id)} | grep ^T`), sleep(1000 * SWITCH_OFF_S)])
   await heal()
   await release([first], 'switch')
   await untilState(first, id, 'COMPLETED')
   await assertStartedOnce(cluster.up, [id])
 })
 
-test('a node that is cut off has frozen its job before that starts elsewhere, and then kills it', async () => {
+test("a job that is cut off for two minutes writes no line among its restart's", async () => {
   const [first, second] = others
-  const lines =
-    'for n in $(seq 9999); do date +%s%N >>/tmp/lines; test ! -e /tmp/cut || break; sleep 0.1; done'
-  const id = await submit(first, withPid(lines), `-w ${first.name}`)
-  await untilThere(first, `test -s /tmp/pid-${id}`)
+  const file = '/shared/home/demo/lines'
+  // It ignores errors, and opens the file again for each line.
+  const script = `exec 9>${file}.lock; flock 9
+    until test -e /tmp/cut; do echo \${SLURM_RESTART_COUNT:-0} | cat >>${file}; sleep 0.1; done`
+  const id = await submit(first, withPid(script), `-w ${first.name}`)
+  await untilThere(first, `test -s ${file}`)
   await split([first], [leader, second])
+  const cut = sleep(120_000)
   await untilState(leader, id, 'PENDING')
-  await release([second], 'cut')
+  await first.read(`${stateOf(id)} | grep ^T`)
   await leader.read(`scontrol update JobId=${id} ReqNodeList=${second.name} StartTime=now`)
-  await untilState(leader, id, 'COMPLETED')
+  await untilThere(second, `grep -qx 1 ${file}`)
+  await cut
   await heal()
   await untilThere(first, `! ${stateOf(id)}`)
-  const [last, next] = [
-    await first.read('tail -n 1 /tmp/lines'),
-    await second.read('head -n 1 /tmp/lines'),
-  ]
-  assert.ok(BigInt(last) < BigInt(next), `${last} ${next}`)
-  assert.match(await leader.read(`scontrol show job ${id}`), /JobState=COMPLETED.*Restarts=1/s)
+  await untilThere(first, `grep -qx 1 ${file}`)
+  await release([second], 'cut')
+  await untilState(leader, id, 'COMPLETED')
+  assert.equal(await second.read(`uniq ${file}`), '0\n1')
+  assert.match(await leader.read(`scontrol show job ${id}`), /Restarts=1/)
 })
 
 test.run()

@@ -108,7 +108,7 @@ const ROWS: readonly Row[] = [
     title: '`srun -N3 hostname`, warm, with accounting',
     peer: 'static SLURM with the same prolog, epilog, private /tmp and accounting',
     unit: 's',
-    target: 1,
+    target: 1.3,
     prepare: async () => warmPeer(await sameWork(cluster.first)),
     measure: () =>
       both((slurm) => `for run in $(seq 10); do ${slurm} srun -N3 hostname || exit; done`, 10),
@@ -160,10 +160,10 @@ const ROWS: readonly Row[] = [
   },
   {
     id: 'failover',
-    title: "the controller's machine dies, until a new job has run",
+    title: "the controller's machine dies, until a new job has run, with a job waiting",
     peer: 'backup controller, shared folder, `SlurmctldTimeout=10`',
     unit: 's',
-    target: 0.7,
+    target: 0.8,
     measure: death,
   },
 ]

@@ -16,6 +16,8 @@ export async function failover(cluster: Cluster, ...slurms: readonly string[]): 
   const [leader, , survivor] = await inOrder(cluster)
   // A controller that has run no job has saved no nodes, and its successor would wait for them.
   for (const slurm of slurms) await survivor.read(`cd /tmp; ${slurm} srun -N3 true`)
+  const waiting = 'sbatch --begin now+1hour --job-name waiting --output /dev/null --wrap true'
+  for (const slurm of slurms) await survivor.read(`cd /tmp; ${slurm} ${waiting}`)
   await survivor.read('sleep 10')
   await cluster.kill(leader)
   // New attempts each half second, so that no client's own back-off is measured.
@@ -24,6 +26,7 @@ export async function failover(cluster: Cluster, ...slurms: readonly string[]): 
   const times = await Promise.all(
     slurms.map((slurm, at) => timed(survivor, job(slurm, `ran${at}`))),
   )
+  for (const slurm of slurms) await survivor.read(`${slurm} scancel --name waiting`)
   await cluster.restart(leader)
   await untilThere(survivor, 'test "$(sinfo -h -t idle -o %D)" = 3')
   return times
