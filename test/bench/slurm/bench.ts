@@ -41,7 +41,7 @@ const emptyQueues = () =>
   )
 
 const submitMany = (count: number): Promise<Pair> =>
-  both((slurm) => `seq ${count} | xargs -P 10 -I _ ${slurm} ${SBATCH}`)
+  both((slurm) => `seq ${count} | xargs -P 10 -I % ${slurm} ${SBATCH}`)
 
 const oneSbatch = (id: string, queued: number, moreMs: number): Row => ({
   id,
