@@ -1,5 +1,6 @@
 // (Campaign.) The history checker under a seeded schedule of faults, for SECONDS. The other tests
 // each switch off a protection, which the checker must notice.
+// RELEASE=COMMIT checks that release.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../../agent/src/cluster/gossip/state/prng.ts'
@@ -16,6 +17,7 @@ import { Honesty, idleNodes } from './history/honesty.ts'
 import { type Fault } from './history/runs.ts'
 import { Turns } from './history/turns.ts'
 import type { TestNode } from './nodes.ts'
+import { releasedCheckout } from './released.ts'
 import { until, untilThere } from './wait.ts'
 
 const SECONDS = Number(process.env['SECONDS'] ?? 300)
@@ -44,7 +46,11 @@ async function breakAtRandom(untilMs: number, count: (name: string) => void): Pr
 }
 
 test.before(async () => {
-  await lab.start('users,shared,slurm,environments,kubernetes', (node) => addDataDisk(node, 2048))
+  const services = 'users,shared,slurm,environments,kubernetes'
+  const prepare = (node: TestNode) => addDataDisk(node, 2048)
+  const release = process.env['RELEASE']
+  if (release) await lab.create(services, prepare, await releasedCheckout(release))
+  else await lab.start(services, prepare)
   await recovered(lab)
 })
 
