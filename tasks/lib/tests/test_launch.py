@@ -44,7 +44,7 @@ def test_every_module_of_a_controller_imports_and_leaves_no_compiled_file(role, 
         ("monitoring", ["what"], "usage: cluster-os monitoring"),
         ("nbgrader", [], "CLUSTER_OS_ROLE"),
         ("netboot", ["what"], "usage: run"),
-        ("slurm", ["what"], "usage: run"),
+        ("slurm", [], "CLUSTER_OS_ROLE"),
         ("tools", [], "CLUSTER_OS_ROLE"),
     ],
 )
