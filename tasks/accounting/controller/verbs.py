@@ -5,7 +5,7 @@ import json
 import sys
 from collections.abc import Callable
 
-from cluster_os.system import read_text
+from cluster_os.system import Failure, read_text
 
 from . import database, usage
 from .common import RUN, run, write
@@ -25,6 +25,9 @@ def sync() -> None:
 def start() -> None:
     slurmdbd = Slurmdbd()
     slurmdbd.wait()
+    # native/replies.c makes it at the first reply.
+    if not (RUN / "sees-replies").exists():
+        raise Failure("this version of slurmdbd replies before its records are copied")
     slurmdbd.register(CLUSTER_ID)
 
 

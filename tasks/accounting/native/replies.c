@@ -3,6 +3,7 @@
 // that it shows nothing that can be lost.
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
+// The verb `start` fails without it.
+#define NOTE "/run/cluster-os-accounting/sees-replies"
 enum { ATTEMPTS = 30, PAUSE_FACTOR = 4, MAX_PAUSE_S = 5 };
 
 static _Thread_local bool has_changed;
@@ -20,7 +23,6 @@ static _Atomic unsigned long committed;
 static bool holds_all;
 // The unit's other programs load the library too.
 static bool is_slurmdbd;
-static ssize_t (*plain_write)(int, const void *, size_t);
 static int (*plain_commit)(void *, bool);
 
 int acct_storage_g_commit(void *connection, bool is_kept) {
@@ -76,19 +78,28 @@ static bool is_client(int fd) {
   return domain == AF_INET || domain == AF_INET6;
 }
 
+// False if the reply must not be sent.
+static bool await_commit(int fd) {
+  static _Atomic bool is_noted;
+  if (!is_slurmdbd || !is_client(fd)) return true;
+  if (!is_noted) is_noted = !close(creat(NOTE, 0644));
+  // A question is answered also while no standby is there.
+  if (!has_changed && !holds_all) return commit(), true;
+  // Commits take at most a fifth of the time. slurmctld sends more in each message meanwhile.
+  double wait = due - now();
+  if (wait > 0) usleep(1e6 * (wait < MAX_PAUSE_S ? wait : MAX_PAUSE_S));
+  for (int attempt = 1; !commit(); attempt++, sleep(1))
+    if (attempt == ATTEMPTS) return errno = EPIPE, false;
+  has_changed = false;
+  return true;
+}
+
 ssize_t write(int fd, const void *bytes, size_t size) {
-  bool is_reply = is_slurmdbd && is_client(fd);
-  if (is_reply && (has_changed || holds_all)) {
-    // Commits take at most a fifth of the time. slurmctld sends more in each message meanwhile.
-    double wait = due - now();
-    if (wait > 0) usleep(1e6 * (wait < MAX_PAUSE_S ? wait : MAX_PAUSE_S));
-    for (int attempt = 1; !commit(); attempt++, sleep(1))
-      if (attempt == ATTEMPTS) return errno = EPIPE, -1;
-    has_changed = false;
-  } else if (is_reply) {
-    // A question is answered also while no standby is there.
-    commit();
-  }
-  if (!plain_write) plain_write = dlsym(RTLD_NEXT, "write");
-  return plain_write(fd, bytes, size);
+  static typeof(write) *plain;
+  if (!plain) plain = dlsym(RTLD_NEXT, "write");
+  return await_commit(fd) ? plain(fd, bytes, size) : -1;
+}
+
+ssize_t send(int fd, const void *bytes, size_t size, int flags) {
+  return await_commit(fd) ? sendto(fd, bytes, size, flags, nullptr, 0) : -1;
 }
