@@ -4,6 +4,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,31 +16,24 @@
 #define NOTE "/run/cluster-os-accounting/sees-replies"
 enum { ATTEMPTS = 30, PAUSE_FACTOR = 4, MAX_PAUSE_S = 5 };
 
-static _Thread_local bool has_changed;
-static pthread_mutex_t counting = PTHREAD_MUTEX_INITIALIZER;
-static unsigned long changes;
-static _Atomic unsigned long committed;
+static _Thread_local bool has_changed, is_changing;
+// Counts of the database's transactions.
+static _Atomic unsigned long begun, ended, committed;
 // True where this version of slurmdbd does not tell of its changes.
 static bool holds_all;
 // The unit's other programs load the library too.
 static bool is_slurmdbd;
 static int (*plain_commit)(void *, bool);
 
+// It also sends changed accounts to slurmctld, and waits for the answer.
 int acct_storage_g_commit(void *connection, bool is_kept) {
-  has_changed |= is_kept;
-  if (!is_kept) return plain_commit(connection, is_kept);
-  pthread_mutex_lock(&counting);
+  begun += is_kept;
+  is_changing = true;
   int error = plain_commit(connection, is_kept);
-  changes++;
-  pthread_mutex_unlock(&counting);
+  is_changing = false;
+  has_changed |= is_kept;
+  ended += is_kept;
   return error;
-}
-
-static unsigned long count_changes(void) {
-  pthread_mutex_lock(&counting);
-  unsigned long count = changes += holds_all;
-  pthread_mutex_unlock(&counting);
-  return count;
 }
 
 [[gnu::constructor]] static void start(void) {
@@ -59,17 +53,18 @@ static _Atomic double due;
 // Whether the changes up to now are committed.
 static bool commit(void) {
   static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-  unsigned long wanted = count_changes();
+  unsigned long wanted = holds_all ? ULONG_MAX : begun;
   if (committed >= wanted) return true;
   pthread_mutex_lock(&lock);
-  if (committed < wanted) {
-    unsigned long covered = count_changes();
+  bool is_done = committed >= wanted;
+  if (!is_done) {
+    unsigned long covered = ended;
     double began = now();
-    if (!system("exec \"$CLUSTER_OS_COMMIT\"")) committed = covered;
+    if ((is_done = !system("exec \"$CLUSTER_OS_COMMIT\""))) committed = covered;
     due = now() + PAUSE_FACTOR * (now() - began);
   }
   pthread_mutex_unlock(&lock);
-  return committed >= wanted;
+  return is_done;
 }
 
 static bool is_client(int fd) {
@@ -81,7 +76,7 @@ static bool is_client(int fd) {
 // False if the reply must not be sent.
 static bool await_commit(int fd) {
   static _Atomic bool is_noted;
-  if (!is_slurmdbd || !is_client(fd)) return true;
+  if (!is_slurmdbd || is_changing || !is_client(fd)) return true;
   if (!is_noted) is_noted = !close(creat(NOTE, 0644));
   // A question is answered also while no standby is there.
   if (!has_changed && !holds_all) return commit(), true;
