@@ -16,8 +16,8 @@
 #define NOTE "/run/cluster-os-accounting/sees-replies"
 enum { ATTEMPTS = 30, PAUSE_FACTOR = 4, MAX_PAUSE_S = 5 };
 
-static _Thread_local bool has_changed, is_changing;
-// Counts of the database's transactions.
+static _Thread_local bool has_record, has_changed, is_changing;
+// Counts of the transactions with records of jobs.
 static _Atomic unsigned long begun, ended, committed;
 // True where this version of slurmdbd does not tell of its changes.
 static bool holds_all;
@@ -25,21 +25,33 @@ static bool holds_all;
 static bool is_slurmdbd;
 static int (*plain_commit)(void *, bool);
 
+#define ON_RECORD(name)                                                       \
+  int name(void *connection, void *record) {                                  \
+    has_record = true;                                                        \
+    return ((typeof(name) *)dlsym(RTLD_NEXT, #name))(connection, record);     \
+  }
+
+ON_RECORD(jobacct_storage_g_job_start)
+ON_RECORD(jobacct_storage_g_job_complete)
+ON_RECORD(jobacct_storage_g_step_start)
+ON_RECORD(jobacct_storage_g_step_complete)
+
 // It also sends changed accounts to slurmctld, and waits for the answer.
 int acct_storage_g_commit(void *connection, bool is_kept) {
-  begun += is_kept;
+  bool counts = is_kept && has_record;
+  begun += counts;
   is_changing = true;
   int error = plain_commit(connection, is_kept);
-  is_changing = false;
-  has_changed |= is_kept;
-  ended += is_kept;
+  is_changing = has_record = false;
+  has_changed |= counts;
+  ended += counts;
   return error;
 }
 
 [[gnu::constructor]] static void start(void) {
   plain_commit = dlsym(RTLD_NEXT, "acct_storage_g_commit");
   is_slurmdbd = !strcmp(program_invocation_short_name, "slurmdbd");
-  holds_all = !plain_commit;
+  holds_all = !plain_commit || !dlsym(RTLD_NEXT, "jobacct_storage_g_job_start");
 }
 
 static double now(void) {
