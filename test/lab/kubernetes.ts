@@ -97,7 +97,7 @@ export const runCell = (
 ): Promise<string> => node.read(cellCommand(where, code, isKept))
 
 export function cellCommand(where: string, code: string, isKept = true): string {
-  const python = '/opt/cluster-os/envs/role.jupyter/*/bin/python'
+  const python = '$(ls /opt/cluster-os/envs/role.jupyter/*/bin/python | head -1)'
   const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
   return `${python} -IB ${script} demo ${where} ${quoteWord(code)} ${isKept ? '--keep' : ''}`
 }

@@ -72,7 +72,7 @@ function cacheTests(test: Suite, lab: ServicesLab): void {
 with run_kernel(startup_timeout=600) as kernel:
     kernel.execute_interactive("print(get_ipython().history_manager.hist_file)")`
     const show = `echo \${UV_CACHE_DIR-own} $RATTLER_CACHE_DIR
-      /opt/cluster-os/envs/role.jupyter/*/bin/python -c ${quoteWord(ask)}`
+      $(ls /opt/cluster-os/envs/role.jupyter/*/bin/python | head -1) -c ${quoteWord(ask)}`
     const local = `${CACHE}/uv ${CACHE}/pixi\n${CACHE}/ipython/history.sqlite`
     assert.equal(await lab.as('demo', show), local)
     const own = '.config/uv/uv.toml .ipython/profile_default/ipython_config.py'
