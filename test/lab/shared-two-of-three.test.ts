@@ -134,8 +134,9 @@ test('a file that a server was creating when it was killed can be opened and del
 
 test('a split brain is named by status, and each version stays until the operator chooses', async () => {
   await one.read('echo same >/shared/public/split; sync /shared/public/split')
-  // Each copy changes, and blames all three.
-  const blame = `for id in $(sed -n 's/^brick-id=//p' /var/lib/glusterd/vols/shared/bricks/*); do
+  // Each copy changes, and blames the two others. Only a node's own brick has a file system's id.
+  const blame = `others=$(grep -lx brick-fsid=0 /var/lib/glusterd/vols/shared/bricks/*)
+    for id in $(sed -n 's/^brick-id=//p' $others); do
     setfattr -n trusted.afr.$id -v 0x000000010000000000000000 $file; done`
   const queue = `gfid=$(getfattr --only-values -n glusterfs.gfid.string /shared/public/split)`
   for (const node of [one, two, three]) await node.read(`${queue}; echo $gfid >/run/gfid`)
