@@ -15,7 +15,7 @@ export const LAB_LIMIT_SECONDS = 4200
 /** It starves any lab beside it, so it runs alone. */
 export const ALL_SERVICES = join(ROOT, 'test/lab/all-services.test.ts')
 export const UNIT_FOLDERS = ['tasks', 'test']
-const SLOWEST_UNITS = ['plain/local', 'engine/playbook/oracle']
+const SLOWEST_UNITS = ['stored/stored', 'plain/local', 'engine/playbook/oracle']
 
 export async function part(name: string, run: () => Promise<Outcome[]>): Promise<Part> {
   console.log(`== ${name}`)
