@@ -26,6 +26,7 @@ const test = labSuite('lab/history', { timeoutMs, campaign: true })
 
 const UNIT = '/run/systemd/system/slurmctld.service.d'
 const lab = new ServicesLab()
+const prepare = (node: TestNode) => addDataDisk(node, 2048)
 
 /** A stopped controller keeps its connection, so the agent goes on with its last report. */
 const signalController = (node: TestNode, signal: 'STOP' | 'CONT') =>
@@ -47,7 +48,6 @@ async function breakAtRandom(untilMs: number, count: (name: string) => void): Pr
 
 test.before(async () => {
   const services = 'users,shared,slurm,environments,kubernetes'
-  const prepare = (node: TestNode) => addDataDisk(node, 2048)
   const release = process.env['RELEASE']
   if (release) await lab.create(services, prepare, await releasedCheckout(release))
   else await lab.start(services, prepare)
