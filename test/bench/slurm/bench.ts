@@ -126,20 +126,6 @@ const ROWS: readonly Row[] = [
           `${slurm} sbatch --array 1-100 --output /dev/null --wrap true; while test -n "$(${slurm} squeue -h)"; do sleep 0.25; done`,
       ),
   },
-  oneSbatch('sbatch', 20, 100),
-  {
-    id: 'burst',
-    title: '1,000 `sbatch` calls from ten clients',
-    peer: 'stock SLURM',
-    unit: 's',
-    target: 2,
-    prepare: warmPeer,
-    measure: async () => {
-      await emptyQueues()
-      return submitMany(1000)
-    },
-  },
-  oneSbatch('sbatch-5000', 5000, 300),
   {
     id: 'mesh',
     title: 'MPI at 4 MiB over the mesh',
@@ -166,6 +152,21 @@ const ROWS: readonly Row[] = [
     target: 0.8,
     measure: death,
   },
+  // These come last, as SLURM remembers their jobs for five minutes.
+  oneSbatch('sbatch', 20, 100),
+  {
+    id: 'burst',
+    title: '1,000 `sbatch` calls from ten clients',
+    peer: 'stock SLURM',
+    unit: 's',
+    target: 2,
+    prepare: warmPeer,
+    measure: async () => {
+      await emptyQueues()
+      return submitMany(1000)
+    },
+  },
+  oneSbatch('sbatch-5000', 5000, 300),
 ]
 
 try {
