@@ -225,7 +225,7 @@ test('of a revoked member all is ended, everywhere', async () => {
   const take = 'base64 -d > /root/r && cluster-os statement add /root/r'
   await $({
     input: statement.toString('base64'),
-  })`docker exec -i ${node(1).container} sh -c ${take}`
+  })`docker exec -i ${node(2).container} sh -c ${take}`
   const keysOf = (at: number): Promise<string> =>
     node(at).read(`grep -c ${ids.get(3)} ${FOLDER}/authorized_keys || true`)
   await until('its key is out', async () => (await keysOf(2)) === '0')

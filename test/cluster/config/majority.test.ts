@@ -18,11 +18,18 @@ const config = (version: number, digit = '0'): ConfigStatement =>
   makeConfig(HAND, { version, date: 1, document: digit.repeat(64), bytes: 1 })
 
 function room() {
-  const state = { nowMs: 0, down: [] as string[], full: [] as string[], old: [] as string[] }
+  const state = {
+    nowMs: 0,
+    down: [] as string[],
+    full: [] as string[],
+    old: [] as string[],
+    mute: [] as string[],
+  }
   const stored = new Map<NodeId, ConfigStatement>()
   const handlers = new Map<string, Handler>()
   const ask = (id: NodeId, head: Head) =>
     new Promise((resolve, reject) => {
+      if (state.mute.includes(id)) return reject(new Error('no route'))
       if (state.old.includes(id)) return reject(new GateRefusal({ refused: 'unknown' }))
       const lane = {
         begin: (reply: Head) => resolve({ head: reply, lane }),
@@ -85,6 +92,13 @@ test('of two changes at once, at most one gets the version, and a claim ends', a
 test('a change that only one voter can store is not done', async () => {
   const { state, voters } = room()
   state.full = ['b', 'c']
+  assert.equal(await voters[0].spread(config(1)), 'b or c')
+})
+
+test('with a broken mesh a change is added, so that it can mend it, but is not done', async () => {
+  const { state, voters } = room()
+  state.mute = ['b', 'c']
+  assert.equal(await voters[0].claim(config(1)), undefined)
   assert.equal(await voters[0].spread(config(1)), 'b or c')
 })
 

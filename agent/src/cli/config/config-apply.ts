@@ -33,6 +33,9 @@ import { refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
 import { confirmRemovals, warnOfWipe } from './wipe.ts'
 
+/** Each takes up to 10 s. The tunnels of a node that has just joined may not be up yet. */
+const SPREAD_TRIES = 6
+
 export interface ConfigFlags extends OperatingFlags, WaitFlags {
   readonly json?: boolean
   readonly replaces?: string
@@ -193,12 +196,16 @@ async function handIn(
     peers.close()
   }
   const statements = [Buffer.from(config.bytes).toString('base64')]
-  const { taken } = await askOnce<{ taken: readonly string[] }>(
-    { ask: 'add', statements },
-    flags,
-    context,
-  )
-  const [word = 'the agent gave no answer for it'] = taken
+  const add = async (): Promise<string> => {
+    const request = { ask: 'add', statements } as const
+    const { taken } = await askOnce<{ taken: readonly string[] }>(request, flags, context)
+    return taken[0] ?? 'the agent gave no answer for it'
+  }
+  let word = await add()
+  for (let tries = 1; word.startsWith(TOO_FEW_HOLD) && tries < SPREAD_TRIES; tries++) {
+    if (tries === 1) context.writeError(`waiting: it is ${word}\n`)
+    word = await add()
+  }
   if (word === 'taken' || word === 'known') return
   if (word.startsWith(NOT_STORED)) return context.writeError(`${word}\n`)
   if (word.startsWith(TOO_FEW_HOLD)) {

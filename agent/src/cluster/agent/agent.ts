@@ -191,6 +191,7 @@ class Agent implements ControlPort {
       gate: this.#gate,
       trustStore: this.#trustStore,
       desired: this.#desired,
+      hasMesh: () => this.#settings.mesh,
       roles: () => this.overview.roles(),
       take: (statement) =>
         this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false,

@@ -15,7 +15,7 @@ export interface MajorityPort {
   readonly self: NodeId
   readonly peers: Pick<Peers, 'ask'>
   readonly calls: Pick<Calls, 'add'>
-  /** None before the first election. */
+  /** None before the first election, and without a mesh. */
   readonly voters: () => readonly NodeId[]
   readonly isUp: (id: NodeId) => boolean
   readonly nameOf: (id: NodeId) => string
@@ -65,9 +65,11 @@ export class Majority {
     if (!isValid(config) || config.body.version <= (signed()?.body.version ?? 0)) return undefined
     const { missing, hasNo } = await this.#askVoters('claim', config)
     if (missing === '') return undefined
-    return hasNo
-      ? 'another change has come first; repeat this one in a moment'
-      : `too few machines are on to keep it: switch on ${missing}`
+    if (hasNo) return 'another change has come first; repeat this one in a moment'
+    // Voters that are up and silent may have a broken mesh, which this change has to mend.
+    const [voters, up] = this.#voters()
+    if (hasMajority(voters, new Set(up))) return undefined
+    return `too few machines are on to keep it: switch on ${missing}`
   }
 
   /** Resolves to the voters that lack it, or to '' once most have stored it. */
@@ -90,13 +92,20 @@ export class Majority {
     return true
   }
 
+  #voters(): [all: readonly NodeId[], up: NodeId[]] {
+    const { self, isUp, voters } = this.#port
+    const all = voters().length > 0 ? voters() : [self]
+    return [all, all.filter((id) => id === self || isUp(id))]
+  }
+
   async #askVoters(
     kind: Question,
     change: Statement,
   ): Promise<{ missing: string; hasNo: boolean }> {
-    const { clock, self, isUp, nameOf } = this.#port
-    const voters = this.#port.voters().length > 0 ? this.#port.voters() : [self]
-    const up = voters.filter((id) => id === self || isUp(id))
+    const { clock, nameOf } = this.#port
+    const [voters, up] = this.#voters()
+    // A revocation changes the voters meanwhile.
+    const names = new Map(voters.map((id) => [id, nameOf(id)]))
     const endMs = clock.now() + LIMITS_MS[kind]
     const [agreed, enough] = [new Set<NodeId>(), Promise.withResolvers<void>()]
     let hasNo = false
@@ -113,7 +122,13 @@ export class Majority {
     if (!hasMajority(voters, new Set(up))) for (const id of up) agreed.add(id)
     else await Promise.race([enough.promise, Promise.all(up.map(insist))])
     const others = hasMajority(voters, agreed) ? [] : voters.filter((id) => !agreed.has(id))
-    return { missing: others.map(nameOf).toSorted().join(' or '), hasNo }
+    return {
+      missing: others
+        .map((id) => names.get(id) ?? id)
+        .toSorted()
+        .join(' or '),
+      hasNo,
+    }
   }
 
   /** Undefined without an answer. */

@@ -16,6 +16,8 @@ export interface SubmissionsPort {
   readonly gate: Pick<Gate, 'calls' | 'peers'>
   readonly trustStore: TrustStore
   readonly desired: Pick<DesiredState, 'view'>
+  /** Without it, members can ask each other nothing. */
+  readonly hasMesh: () => boolean
   readonly roles: () => RolesView
   /** Adds a statement and gossips it. False if the agent is stopping. */
   readonly take: (statement: Statement) => boolean
@@ -38,7 +40,7 @@ export class Submissions {
       self,
       calls: gate.calls,
       peers: gate.peers,
-      voters: () => roles().voters.map(({ id }) => id),
+      voters: () => (port.hasMesh() ? roles().voters.map(({ id }) => id) : []),
       isUp: (id) => voter(id)?.isHere === true,
       nameOf: (id) => nameOf(voter(id) ?? { id, hostname: '' }),
       signed: () => trustStore.orders.config,
