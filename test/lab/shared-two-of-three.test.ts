@@ -2,6 +2,7 @@
 // then. All files can be used anyway, and the three copies are the same once all are back.
 import assert from 'node:assert/strict'
 import { labSuite } from '../harness.ts'
+import { overlayOf } from './agents.ts'
 import { Cluster } from './cluster.ts'
 import { LAB_LIMIT_MS, nodesAt, type TestNode } from './nodes.ts'
 import { asUser, brickOf, untilSafe, untilStatus } from './shared.ts'
@@ -24,6 +25,11 @@ const LISTING = `find . -printf '%y %m %u %g %p %l\\n' | LC_ALL=C sort | cat -v
   find . -type f -exec md5sum {} + | LC_ALL=C sort | cat -v`
 const FOLDER = '/shared/public/work'
 const LOCAL = '/var/tmp/work'
+
+/** Marks `$file` of a brick. Only a node's own brick has a file system's id. */
+const blameOthers = (mark: string): string =>
+  `others=$(grep -lx brick-fsid=0 /var/lib/glusterd/vols/shared/bricks/*)
+  for id in $(sed -n 's/^brick-id=//p' $others); do setfattr -n trusted.afr.$id -v 0x${mark} $file; done`
 
 let cluster: Cluster
 let [one, two, three] = [] as unknown as [TestNode, TestNode, TestNode]
@@ -132,12 +138,44 @@ test('a file that a server was creating when it was killed can be opened and del
   await untilSafe(cluster, one, two, three)
 })
 
+test('of a name that two nodes made at once, the empty loser goes, and a full one is named', async () => {
+  const folder = 'public/raced'
+  await one.read(`cd /shared; mkdir -p ${folder}/folder; cd ${folder}
+    ln -s to link; echo right | tee folder/file full empty; sync`)
+  const gfid = await one.read(`getfattr --only-values -n glusterfs.gfid.string /shared/${folder}`)
+  // What the race leaves: entries with other ids on one brick, and bricks that blame each other.
+  await one.read(`set -e; top=${await brickOf(one)}; cd $top/${folder}
+    id_of() { getfattr -h --only-values -n trusted.gfid $1 | od -An -tx1 | tr -d ' '; }
+    link_of() { id_of $1 | sed -E 's,(..)(..)(.{4})(.{4})(.{4})(.{4}),\\1/\\2/\\1\\2\\3-\\4-\\5-\\6-,'; }
+    for name in folder/file folder link full empty; do rm $top/.glusterfs/$(link_of $name); done
+    rm -r ./*; mkdir folder; ln -s to link; echo other >full; touch empty
+    for name in folder link full empty; do
+      setfattr -h -n trusted.gfid -v 0x$(tr -d - </proc/sys/kernel/random/uuid) $name
+      link=$top/.glusterfs/$(link_of $name); mkdir -p $(dirname $link)
+      if test $name = folder; then ln -s ../../${gfid.slice(0, 2)}/${gfid.slice(2, 4)}/${gfid}/folder $link
+      else ln -P $name $link; fi
+    done`)
+  for (const node of [one, two, three]) {
+    const index = `${await brickOf(node)}/.glusterfs/indices`
+    await node.read(`file=${await brickOf(node)}/${folder}; ${blameOthers('000000000000000000000001')}
+      mkdir -p ${index}/entry-changes/${gfid}; cd ${index}/entry-changes/${gfid}
+      touch folder link full empty ${index}/xattrop/${gfid}`)
+  }
+  await untilThere(one, `cluster-os status | grep 'all are kept: /shared/${folder}/full'`)
+  assert.equal(await one.read(`cat ${await brickOf(one)}/${folder}/full`), 'other')
+  const brick = `$(gluster volume info | grep -oP "^Brick.: \\K${await overlayOf(two)}:.*")`
+  await two.read(`gluster volume heal shared split-brain source-brick ${brick} /${folder}/full`)
+  await untilSafe(cluster, one, two, three)
+  const read = 'readlink link; cat folder/file full empty'
+  assert.equal(
+    await one.read(`cd ${await brickOf(one)}/${folder}; ${read}`),
+    'to\nright\nright\nright',
+  )
+})
+
 test('a split brain is named by status, and each version stays until the operator chooses', async () => {
   await one.read('echo same >/shared/public/split; sync /shared/public/split')
-  // Each copy changes, and blames the two others. Only a node's own brick has a file system's id.
-  const blame = `others=$(grep -lx brick-fsid=0 /var/lib/glusterd/vols/shared/bricks/*)
-    for id in $(sed -n 's/^brick-id=//p' $others); do
-    setfattr -n trusted.afr.$id -v 0x000000010000000000000000 $file; done`
+  const blame = blameOthers('000000010000000000000000')
   const queue = `gfid=$(getfattr --only-values -n glusterfs.gfid.string /shared/public/split)`
   for (const node of [one, two, three]) await node.read(`${queue}; echo $gfid >/run/gfid`)
   for (const node of [one, two, three]) {

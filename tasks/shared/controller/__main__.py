@@ -8,7 +8,7 @@ from pathlib import Path
 from cluster_os.system import Failure
 from cluster_os.view import read_view
 
-from . import catch_up, home_files, homes, hooks, units
+from . import catch_up, home_files, homes, hooks, rivals, units
 from .mover import Mover
 from .node import obstacle
 from .service import Shared
@@ -46,6 +46,8 @@ def main(words: list[str]) -> None:
             Mover(read_view(NAME).me.name).run()
         case ["catch-up", other]:
             print(catch_up.run(other))
+        case ["rivals"]:
+            print(json.dumps(rivals.mend()))
         case ["restore"]:
             homes.restore_all()
         case ["stage", local, home, node, since_ns]:

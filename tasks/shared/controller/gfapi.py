@@ -1,12 +1,13 @@
-"""The calls of GlusterFS' client library that catch_up.py needs."""
+"""The calls of GlusterFS' client library that catch_up.py and rivals.py need."""
 
 import ctypes
 import os
+import struct
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from tempfile import NamedTemporaryFile
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 Handle = ctypes.c_void_p
@@ -17,6 +18,14 @@ BUFFER_BYTES = 512
 MODE_AND_OWNER = 0x7
 # Of d_name in Linux's struct dirent64.
 NAME_OFFSET = 19
+# st_mode and st_size in Linux's struct stat.
+STAT = struct.Struct("=24xI20xq" if os.uname().machine == "x86_64" else "=16xI28xq")
+
+
+class Entry(NamedTuple):
+    gfid: bytes
+    mode: int
+    size: int
 
 
 class Client:
@@ -48,6 +57,21 @@ class Client:
             "glfs_h_lookupat", self._fs, folder, os.fsencode(name), self._buffer, 0
         )
         self._library.glfs_h_close(found)
+
+    def entry(self, folder: Handle, name: str) -> Entry:
+        found = self._pointer(
+            "glfs_h_lookupat", self._fs, folder, os.fsencode(name), self._buffer, 0
+        )
+        try:
+            gfid = ctypes.create_string_buffer(16)
+            self._number("glfs_h_extract_handle", found, gfid, len(gfid))
+            return Entry(gfid.raw, *STAT.unpack_from(self._buffer.raw))
+        finally:
+            self._library.glfs_h_close(found)
+
+    def remove(self, folder: Handle, name: str) -> None:
+        """A file, or an empty folder."""
+        self._number("glfs_h_unlink", self._fs, folder, os.fsencode(name))
 
     def names(self, folder: Handle) -> set[str]:
         listing = self._pointer("glfs_h_opendir", self._fs, folder)

@@ -1,6 +1,11 @@
 """What the role reports about space and about the age of its copies."""
 
+import json
 import os
+from collections.abc import Sequence
+from cluster_os.background import Background
+from cluster_os.system import Failure, log, run
+from .system import PROGRAM
 import time
 
 from cluster_os.view import Values
@@ -17,6 +22,23 @@ from .view import View
 # Files that are being written are always a moment behind, and a returning server takes a while.
 BEHIND_S = 600
 FILES_SHOWN, MAX_PATH = 3, 60
+RIVALS_S = 1800
+
+
+def differing(paths: Sequence[str]) -> Values:
+    shown = ", ".join(name[-MAX_PATH:] for name in paths[:FILES_SHOWN]) or "some files"
+    more = " and others" * (len(paths) > FILES_SHOWN)
+    fix = "choose one: see docs/operate/storage.md#when-copies-differ"
+    return {"what": f"the copies differ, and all are kept: {shown}{more}", "fix": fix}
+
+
+def mend_rivals() -> list[str]:
+    """In a process of its own, as the connections to the bricks last as long as that."""
+    try:
+        return list(json.loads(run(PROGRAM, "rivals", timeout=RIVALS_S)))
+    except Failure as error:
+        log(f"cannot compare the copies' names: {error}")
+        return []
 
 
 class Protection:
@@ -29,6 +51,7 @@ class Protection:
         self._whole_at = time.time()
         self._stall = gfid_links.Stall()
         self._relinker = gfid_links.Relinker()
+        self._rivals = Background[list[str]]()
 
     def values(self, view: View, state: NodeState, health: gluster.Health | None) -> Values:
         volume, self.space = state.volume, Space()
@@ -62,6 +85,11 @@ class Protection:
         is_stalled = self._stall.update(pending, time.monotonic())
         is_any_stalled = is_stalled or any(view.report(each).stalled for each in volume.servers)
         self._relinker.update(brick, gluster.brick_pid(), is_any_stalled, time.monotonic())
+        if not is_any_stalled:
+            self._rivals.forget()
+        elif all(map(view.is_up, volume.servers)):
+            self._rivals.run_if_due(mend_rivals, gfid_links.STALL_S)
+            warnings += [differing(self._rivals.result)] if self._rivals.result else []
         return {
             **({"stalled": True} if is_stalled else {}),
             **({"holds": list(holds)} if (holds := self.heal.holds.result) else {}),
@@ -86,10 +114,7 @@ class Protection:
             what = f"the copy on {view.names(away)} is not in use"
             fix = "switch that machine on, or remove it if it is dead"
         elif health and health.split:
-            shown = [name[-MAX_PATH:] for name in health.split_files[:FILES_SHOWN]]
-            more = " and others" * (len(health.split_files) > FILES_SHOWN)
-            what = f"the copies differ, and all are kept: {', '.join(shown) or 'some files'}{more}"
-            fix = "choose one: see docs/operate/storage.md#when-copies-differ"
+            return [differing(health.split_files)]
         elif time.time() - self._whole_at > BEHIND_S:
             what, fix = "a copy has been behind for over 10 minutes", heal
         else:
