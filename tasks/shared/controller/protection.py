@@ -2,12 +2,11 @@
 
 import json
 import os
+import time
 from collections.abc import Sequence
+
 from cluster_os.background import Background
 from cluster_os.system import Failure, log, run
-from .system import PROGRAM
-import time
-
 from cluster_os.view import Values
 
 from . import decide, gfid_links, gluster
@@ -16,7 +15,7 @@ from .node import NodeState
 from .partner import Partner
 from .sizes import Sizes
 from .space import RESERVE, HomeSizes, Space, listed, space_of, write_reserve
-from .system import MOUNT, NAME
+from .system import MOUNT, NAME, PROGRAM
 from .view import View
 
 # Files that are being written are always a moment behind, and a returning server takes a while.
@@ -81,7 +80,7 @@ class Protection:
             warnings += self._copy_warnings(view, state, health)
         if state.is_actor:
             warnings += self.sizes.warnings(view, volume)
-        pending = health.pending if health and not volume.filling else 0
+        pending = health.pending + health.split if health and not volume.filling else 0
         is_stalled = self._stall.update(pending, time.monotonic())
         is_any_stalled = is_stalled or any(view.report(each).stalled for each in volume.servers)
         self._relinker.update(brick, gluster.brick_pid(), is_any_stalled, time.monotonic())
