@@ -106,15 +106,17 @@ test("with a node's controller stopped, the checker finds the node idle and stat
 
 test('with a slurmctld that replies at once, the checker finds what was lost', async () => {
   const leader = await lab.cluster.leaderOf('slurm')
+  // The folder keeps it from saving in time by chance.
   await leader.read(`mkdir -p ${UNIT}; printf '[Service]\nEnvironment=LD_PRELOAD=\nExecStartPost=\n' >${UNIT}/z.conf
-    systemctl daemon-reload; systemctl restart slurmctld`)
+    systemctl daemon-reload; systemctl restart slurmctld
+    until mkdir /var/lib/slurm/slurmctld/job_state.new; do sleep 0.1; done`)
   const clients = new Clients(lab.nodes)
-  const cancelled = () => clients.acknowledged.filter(({ kind }) => kind === 'cancellation')
-  await until('some cancellations', async () => cancelled().length >= 2 * lab.nodes.length)
-  await leader.read('systemctl kill --signal KILL slurmctld')
+  const has = (wanted: string) => clients.acknowledged.some(({ kind }) => kind === wanted)
+  await until('a job and a hold', async () => has('job') && has('hold'))
   await clients.stop()
+  await leader.read('systemctl kill --signal KILL slurmctld')
   const kinds = (await clients.losses(lab.nodes)).map(({ kind }) => kind)
-  assert.ok(kinds.includes('cancellation'), kinds.join())
+  assert.deepEqual(new Set(kinds), new Set(['job', 'hold']))
 })
 
 test.run()
