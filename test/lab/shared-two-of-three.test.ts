@@ -152,7 +152,7 @@ test('of a name that two nodes made at once, the empty loser goes, and a full on
     for name in folder link full empty; do
       setfattr -h -n trusted.gfid -v 0x$(tr -d - </proc/sys/kernel/random/uuid) $name
       link=$top/.glusterfs/$(link_of $name); mkdir -p $(dirname $link)
-      if test $name = folder; then ln -s ../../${gfid.slice(0, 2)}/${gfid.slice(2, 4)}/${gfid}/folder $link
+      if test $name = folder; then ln -s ../../$(link_of .)/folder $link
       else ln -P $name $link; fi
     done`)
   for (const node of [one, two, three]) {
