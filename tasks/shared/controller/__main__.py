@@ -47,7 +47,7 @@ def main(words: list[str]) -> None:
         case ["catch-up", other]:
             print(catch_up.run(other))
         case ["rivals"]:
-            print(json.dumps(rivals.mend()))
+            print(json.dumps(rivals.repair()))
         case ["restore"]:
             homes.restore_all()
         case ["stage", local, home, node, since_ns]:

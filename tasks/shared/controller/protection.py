@@ -31,7 +31,7 @@ def differing(paths: Sequence[str]) -> Values:
     return {"what": f"the copies differ, and all are kept: {shown}{more}", "fix": fix}
 
 
-def mend_rivals() -> list[str]:
+def repair_rivals() -> list[str]:
     """In a process of its own, as the connections to the bricks last as long as that."""
     try:
         return list(json.loads(run(PROGRAM, "rivals", timeout=RIVALS_S)))
@@ -87,7 +87,7 @@ class Protection:
         if not is_any_stalled:
             self._rivals.forget()
         elif all(map(view.is_up, volume.servers)):
-            self._rivals.run_if_due(mend_rivals, gfid_links.STALL_S)
+            self._rivals.run_if_due(repair_rivals, gfid_links.STALL_S)
             warnings += [differing(self._rivals.result)] if self._rivals.result else []
         return {
             **({"stalled": True} if is_stalled else {}),

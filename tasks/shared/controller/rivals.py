@@ -1,4 +1,4 @@
-"""Mends a name that is one file on two servers, and another on the third.
+"""Repairs a name that is one file on two servers, and another on the third.
 
 When two nodes make one name at once, the loser's attempt can succeed on a single brick. Its program
 gets an error, but the entry stays, and GlusterFS then heals nothing in that folder. Such an entry is
@@ -72,7 +72,7 @@ def is_left(clients: Sequence[Client], gfid: str, name: str) -> bool:
     return False
 
 
-def mend() -> list[str]:
+def repair() -> list[str]:
     """Looks at the folders that wait on this server. Returns the paths that are left."""
     local, own = gluster.read_local(), read_settings()["address"]
     if local is None or own not in local.bricks:

@@ -95,7 +95,7 @@ test('a change that only one voter can store is not done', async () => {
   assert.equal(await voters[0].spread(config(1)), 'b or c')
 })
 
-test('with a broken mesh a change is added, so that it can mend it, but is not done', async () => {
+test('with a broken mesh a change is added, so that it can repair it, but is not done', async () => {
   const { state, voters } = room()
   state.mute = ['b', 'c']
   assert.equal(await voters[0].claim(config(1)), undefined)

@@ -66,7 +66,7 @@ export class Majority {
     const { missing, hasNo } = await this.#askVoters('claim', config)
     if (missing === '') return undefined
     if (hasNo) return 'another change has come first; repeat this one in a moment'
-    // Voters that are up and silent may have a broken mesh, which this change has to mend.
+    // Voters that are up and silent may have a broken mesh, which this change has to repair.
     const [voters, up] = this.#voters()
     if (hasMajority(voters, new Set(up))) return undefined
     return `too few machines are on to keep it: switch on ${missing}`
