@@ -6,7 +6,7 @@ import type { ScalarNode, YamlNode } from '../../shared/yaml/node.ts'
 import { parseYaml } from '../../shared/yaml/parse.ts'
 import { MAX_DOCUMENT_BYTES } from '../protocol/config.ts'
 import { MAX_ROLES } from '../protocol/election.ts'
-import { BUILT_IN, SERVICES } from '../services/builtin-roles.ts'
+import { BUILT_IN, SERVICE_FACTS, SERVICES } from '../services/builtin-roles.ts'
 import { chosenSettings } from '../services/first-choices.ts'
 import { FAILOVER_AFTER, failoverAfterMs, SECRET_NAME } from '../services/service-keys.ts'
 import { type Groups, groupReference, readGroups } from './groups.ts'
@@ -96,7 +96,19 @@ export function withServices(written: Desired, services: readonly string[]): Des
   const added = services.filter((name) => SERVICES.includes(name) && !written.roles.has(name))
   const roles = added.slice(0, room).map((name) => [name, makeRole(name, {})] as const)
   const vars = { ...chosenSettings(services), ...written.vars }
-  return { ...written, vars, roles: new Map([...written.roles, ...roles]) }
+  return withCompanions({ ...written, vars, roles: new Map([...written.roles, ...roles]) })
+}
+
+/** A service with `comes_with` also reaches a cluster that was created before it was a default. */
+function withCompanions(desired: Desired): Desired {
+  const roles = new Map(desired.roles)
+  for (const { role, comes_with = '' } of SERVICE_FACTS) {
+    const main = roles.get(comes_with)
+    if (main === undefined || main.bundle !== undefined || roles.has(role)) continue
+    if (countRolesOn({ ...desired, roles }) >= MAX_ROLES) break
+    roles.set(role, makeRole(role, { isOff: main.isOff, ...(main.group && { group: main.group }) }))
+  }
+  return { ...desired, roles }
 }
 
 function readRoles(node: YamlNode, groups: Groups): [string, DesiredRole][] {

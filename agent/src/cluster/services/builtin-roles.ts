@@ -42,6 +42,8 @@ export interface ServiceFacts {
   readonly log_units?: readonly string[]
   /** Its commands, by their heading in `help --all`. */
   readonly help?: Readonly<Record<string, readonly string[]>>
+  /** Unless the configuration names this service, it is on wherever that one is. */
+  readonly comes_with?: string
   /** See providers.ts. */
   readonly provides?: Readonly<Record<string, object>>
 }
