@@ -1,7 +1,6 @@
 name: backup
 version: 1.0.0
 receipts: true
-opt_in: true
 controller: run
 remove: remove.yml
 hooks: {maintenance: hooks/maintenance, sleep: hooks/sleep}
@@ -20,20 +19,22 @@ after_revoke:
 
 commands:
   backup:
-    about: "Back up and restore: setup, now, list, restore, check, recover, rotate-password"
+    about: "Back up and restore: setup, now, list, restore, check, recover, purge, rotate-password"
     bundled: operator
     waits: true
     usage: "[action] [what]"
     actions:
       setup TARGET: back up to NODE:/FOLDER, sftp://USER@HOST/FOLDER or s3:https://HOST/BUCKET
       now: make a backup
-      list [FOLDER]: list the backups, or what one has in a folder
+      list [FOLDER]: list the backups, or else the hourly versions, or what one has in a folder
       restore PATH: restore a file or a folder; users restore from their own home
       check: read all of the stored data, verify it, and test a restore
       recover FILE: restore the whole cluster on new machines, with its recovery file
+      purge: take purged users' homes out of the versions; user purge does this
       rotate-password: give the backups a new password, and write a new recovery file
     options:
-      --at <when>: "list, restore, recover: a backup's id, a day (2026-12-24), or yesterday (default: the newest)"
+      --at <when>: "list, restore, recover: an id, a day (2026-12-24, yesterday) or a time (14:00) (default: the newest)"
+      --versions: "now, list, restore: the hourly versions, in place of the backups"
       --to <path>: "restore: restore it under this name"
       --overwrite: "restore: replace files that exist"
       --out <file>: "setup, rotate-password: where to write the recovery file (recovery.json beside the operator key)"
@@ -48,4 +49,6 @@ commands:
       - restore thesis.tex --at yesterday --to thesis-old.tex
 
 built_in:
+  comes_with: shared
+  provides: {versions: {command: backup purge}}
   help: {Backups and alerts: [backup]}

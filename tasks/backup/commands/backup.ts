@@ -14,12 +14,15 @@ import { recover, rotatePassword, type SetupFlags, setup } from './setup.ts'
 interface BackupFlags extends SetupFlags {
   readonly to?: readonly string[]
   readonly overwrite?: boolean
+  readonly versions?: boolean
 }
 
 interface Backup {
   readonly id: string
   readonly time: string
-  readonly complete: boolean
+  readonly complete?: boolean
+  /** Of a version. */
+  readonly left_out?: string
 }
 
 interface Entry {
@@ -37,6 +40,11 @@ const NEEDS: Readonly<Record<string, string>> = {
 
 const minuteOf = (time: string): string => time.slice(0, 16).replace('T', ' ')
 
+function stateOf({ complete, left_out }: Backup): string {
+  if (left_out !== undefined) return `version, without ${left_out}`
+  return complete ? 'complete' : 'incomplete'
+}
+
 export async function command(
   [action = '', word = '']: readonly string[],
   flags: BackupFlags,
@@ -51,8 +59,12 @@ export async function command(
   else if (action === 'rotate-password') await rotatePassword(flags, context)
   else if (action === 'list') await list(word || (flags.at ? '.' : ''), flags, context)
   else if (action === 'restore') await restore(word, flags, context)
-  else {
-    const done = await ask<string>({ ask: action === 'now' ? 'backup' : action }, context)
+  else if (action === 'purge') {
+    const count = await ask<number>({ ask: 'purge', versions: true }, context)
+    if (count > 0) context.write(`deleted the versions of ${counted(count, 'home')}\n`)
+  } else {
+    const request = action === 'now' ? { ask: 'backup', versions: flags.versions } : { ask: action }
+    const done = await ask<string>(request, context)
     context.write(`${escapeLine(done)}\n`)
   }
   return 0
@@ -60,15 +72,14 @@ export async function command(
 
 async function list(
   folder: string,
-  { at, json }: BackupFlags,
+  { at, json, versions }: BackupFlags,
   context: CommandContext,
 ): Promise<void> {
   const path = folder === '' ? undefined : resolve(folder)
-  const found = await ask<(Backup | Entry)[]>({ ask: 'list', path, at }, context)
+  const found = await ask<(Backup | Entry)[]>({ ask: 'list', path, at, versions }, context)
   if (json === true) return context.write(`${escapeJson(JSON.stringify(found, null, 2))}\n`)
   const rows = found.map((each) => {
-    if ('id' in each)
-      return [each.id, minuteOf(each.time), each.complete ? 'complete' : 'incomplete']
+    if ('id' in each) return [each.id, minuteOf(each.time), stateOf(each)]
     const isFolder = each.type === 'dir'
     return [
       minuteOf(each.modified),
@@ -81,10 +92,10 @@ async function list(
 }
 
 async function restore(path: string, flags: BackupFlags, context: CommandContext): Promise<void> {
-  const { at, overwrite } = flags
+  const { at, overwrite, versions } = flags
   const paths = { path: resolve(path), to: resolve(flags.to?.at(-1) ?? path) }
   const { to, restored, kept } = await ask<{ to: string; restored: number; kept: number }>(
-    { ask: 'restore', ...paths, at, overwrite },
+    { ask: 'restore', ...paths, at, overwrite, versions },
     context,
   )
   context.write(`restored ${counted(restored, 'file')} to ${escapeLine(to)}\n`)

@@ -44,7 +44,7 @@ export async function ask<T>(request: object, context: CommandContext): Promise<
   }
   context.signal.throwIfAborted()
   throw new ClusterError('BACKUP', 'the backup service does not answer on this machine', {
-    hint: 'the operator sets it up with: cluster-os backup setup TARGET; see also: cluster-os status',
+    hint: 'see whether the role backup is on and ready: cluster-os status',
     cause,
   })
 }

@@ -18,6 +18,7 @@ from urllib.parse import urlsplit
 
 from cluster_os import site_proxy
 from cluster_os.system import Failure, run, write_file
+from cluster_os.times import parse_time
 from cluster_os.view import Values
 
 from .settings import RUN, STATE, Target
@@ -72,23 +73,24 @@ class Backup:
         return f"{self.id[:8]} of {self.time:%Y-%m-%d %H:%M}"
 
 
-def choose(backups: list[Backup], at: str) -> Backup:
-    """The newest, that with this id, or the last one up to the end of a day."""
-    days = {"today": date.today(), "yesterday": date.today() - timedelta(days=1)}
+def choose(backups: list[Backup], at: str, noun: str = "backup") -> Backup:
+    """The newest, that with this id, or the last one up to the end of a day or of a minute."""
     if re.fullmatch("|[0-9a-f]{8,64}", at):
         found = [each for each in backups if each.id.startswith(at)]
     else:
+        text = at.replace("yesterday", str(date.today() - timedelta(days=1)))
+        text = re.sub(r"^today|^(?=\d\d?:)", f"{date.today()} ", text)
         try:
-            day = days.get(at) or date.fromisoformat(at)
-        except ValueError:
+            until = parse_time(text).replace(second=59, microsecond=999_999)
+        except Failure:
             raise Failure(
-                "--at takes a backup's id, a day such as 2026-12-24, or yesterday"
+                f"--at takes a {noun}'s id, a day such as 2026-12-24 or yesterday, "
+                "or a time such as 14:00 or '2026-12-24 14:00'"
             ) from None
-        found = [each for each in backups if each.time.date() <= day]
+        found = [each for each in backups if each.time.astimezone() <= until]
     if not found:
-        raise Failure(
-            f"there is no backup {f'of {at}' if at else 'yet'}; see: cluster-os backup list"
-        )
+        listing = "cluster-os backup list" + " --versions" * (noun == "version")
+        raise Failure(f"there is no {noun} {f'of {at}' if at else 'yet'}; see: {listing}")
     return found[-1]
 
 
@@ -124,8 +126,10 @@ def confined(mounts: dict[str, str]) -> list[str]:
 
 
 class Repository:
-    def __init__(self, options: list[str], environment: dict[str, str]) -> None:
-        self._command = ["nice", "restic", *options]
+    def __init__(
+        self, options: list[str], environment: dict[str, str], prefix: Sequence[str] = ()
+    ) -> None:
+        self._command = [*prefix, "nice", "restic", *options]
         self._environment = {
             "PATH": os.environ["PATH"],
             "RESTIC_PROGRESS_FPS": "0.2",

@@ -1,10 +1,11 @@
-"""Answers `cluster-os backup` on a Unix socket, and passes it on to the node that uses the target."""
+"""Answers `cluster-os backup` on a Unix socket, and passes it on to the node with the data."""
 
+import pwd
 import socket
 import threading
 import time
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import Any
 
 from cluster_os import wire
@@ -14,18 +15,24 @@ from cluster_os.view import Node, Values, View
 from . import keys, parts, recover, restore, skipped
 from .jobs import Jobs
 from .restic import choose, opened
-from .settings import PORT, RUN, Say, Target, target_of
+from .settings import PORT, RUN, Say, Target, has_target, target_of
+from .versions import reading
+from .versions.keeper import Keeper
+from .versions.routing import Router
 
 SOCKET = RUN / "user.sock"
-FOR_USERS = ("list", "restore")
+FOR_USERS = ("list", "restore", "page", "start", "tops", "compare")
 # Each holds the repository's index in memory.
 MAX_READERS = 4
 START_S = 30
+# For the same user's last request.
+TURN_S = 20
 
 
 class Server:
-    def __init__(self, current: Callable[[], View], jobs: Jobs) -> None:
-        self._current, self._jobs = current, jobs
+    def __init__(self, current: Callable[[], View], jobs: Jobs, keeper: Keeper) -> None:
+        self._current, self._jobs, self._keeper = current, jobs, keeper
+        self._router = Router(current)
         self._readers = threading.Semaphore(MAX_READERS)
         self._users: dict[int, threading.Lock] = {}
         listener = wire.Server(current, self._route)
@@ -38,26 +45,51 @@ class Server:
             with suppress(*([] if request["ask"] in FOR_USERS else [OSError])):
                 connection.send({"progress": line})
 
+        # The hub's gate asks as root, for a user.
+        if request.get("uid") == 0 and "for" in request:
+            request["uid"] = int(request.pop("for"))
         if request.get("uid") and (request.get("ask") not in FOR_USERS or "target" in request):
             raise Failure("only the operator can do that; users can list and restore")
         view = self._current()
         if request["ask"] == "part":
             return parts.answer(view, connection, request["role"], request["verb"])
+        is_local = connection.socket.family == socket.AF_UNIX
+        is_reading = request["ask"] in FOR_USERS and "target" not in request
+        if request.get("versions") or (is_reading and not has_target(view)):
+            return (self._router.answer if is_local else self._of_versions)(request, say)
         # `setup` and `recover` bring one that is not configured yet.
         target = Target(**request["target"]) if "target" in request else target_of(view)
-        if connection.socket.family == socket.AF_UNIX:
+        if is_local:
             with wire.request(view, self._node_of(target), PORT, request) as other:
                 return other.result(say)
         if request["ask"] not in FOR_USERS:
             return self._operate(request, target, say)
-        own = self._users.setdefault(request["uid"], threading.Lock())
-        if not own.acquire(blocking=False):
+        with self._turn_of(request["uid"]):
+            return self._look_up(request, target, say)
+
+    @contextmanager
+    def _turn_of(self, uid: int) -> Iterator[None]:
+        own = self._users.setdefault(uid, threading.Lock())
+        if not own.acquire(timeout=TURN_S):
             raise Failure("another request of yours is still running")
         try:
             with self._readers:
-                return self._look_up(request, target, say)
+                yield
         finally:
             own.release()
+
+    def _of_versions(self, request: Values, say: Say) -> Any:
+        keeper, ask = self._keeper, request["ask"]
+        if ask == "backup":
+            return keeper.make(say)
+        if ask == "purge":
+            return keeper.purge()
+        if ask == "tops":
+            return reading.tops_of(pwd.getpwuid(request["uid"]), keeper.store.top)
+        if "path" not in request:
+            return reading.listed(keeper.store)
+        with self._turn_of(request["uid"]):
+            return reading.answer(keeper, request, say)
 
     def _node_of(self, target: Target) -> Node:
         """`setup` asks once the agent shows all nodes ready, and this view lags behind that."""
@@ -105,10 +137,11 @@ class Server:
                     for e in backups
                 ]
             backup = choose(backups, str(request.get("at", "")))
+            reader = restore.home_reader(request["uid"])
             if request["ask"] == "list":
                 say(f"in the backup {backup}:")
                 return restore.listing(
-                    restore.find(repository, backup, request["uid"], request["path"]), say
+                    restore.find(repository, backup, reader, request["path"]), say
                 )
             folders = [each["path"] for each in parts.folders_of(self._current())]
-            return restore.restore(repository, backup, folders, request, say)
+            return restore.restore(repository, backup, reader, folders, request, say)

@@ -11,9 +11,12 @@ from . import skipped
 from .jobs import KINDS, Jobs
 from .restic import check_mounted
 from .server import Server
-from .settings import RUN, STATE, Target, hours_of, keep_of, target_of
+from .settings import RUN, STATE, Target, has_target, hours_of, keep_of, share_of, target_of
+from .versions import holders, report
+from .versions.keeper import Keeper
 
 RETRY = dict.fromkeys(KINDS, "cluster-os backup check") | {"backup": "cluster-os backup now"}
+NO_TARGET = "no backup outside the room yet: cluster-os backup setup TARGET"
 
 
 class Backups(Controller):
@@ -26,17 +29,24 @@ class Backups(Controller):
         # Left by a controller that was killed.
         run("rm", "-rf", *STATE.glob("tmp*"), *RUN.glob("tmp*"))
         self.jobs = Jobs(wake)
-        self.listener = PeerListener(lambda: Server(lambda: self.view, self.jobs))
+        self.keeper = Keeper(lambda: self.view, wake)
+        self.listener = PeerListener(self.start)
         # Why no backup can be made now.
         self.obstacle = ""
+
+    def start(self) -> None:
+        Server(lambda: self.view, self.jobs, self.keeper)
+        self.keeper.start()
 
     def reconcile(self, view: View) -> None:
         self.view = view
         self.listener.ensure(view)
         hours_of(view.vars)
         keep_of(view.vars)
+        share_of(view.vars)
         try:
-            self.schedule(view, target_of(view))
+            if has_target(view):
+                self.schedule(view, target_of(view))
             self.obstacle = ""
         except Failure as error:
             self.obstacle = str(error)
@@ -53,6 +63,22 @@ class Backups(Controller):
             self.jobs.start_due(view, target)
 
     def values(self, view: View) -> Values:
+        """While a node keeps versions, it alone has a line in `status`, or one that is at work."""
+        versions = report.published(self.keeper, view)
+        values = self.backup_values(view) if has_target(view) else {"format": 1}
+        own = values.get("protection", {})
+        is_shown = self.jobs.running or holders.holder(view) in (None, view.me)
+        notes = [*versions.notes, values.get("status", NO_TARGET)] if is_shown else []
+        return values | {
+            "versions": versions.versions,
+            "status": "; ".join(notes),
+            "protection": {
+                "warnings": own.get("warnings", []) + versions.warnings,
+                "last_good": own.get("last_good", {}) | versions.last_good,
+            },
+        }
+
+    def backup_values(self, view: View) -> Values:
         record, address = dict(self.jobs.record), view.vars.get("backup_target")
         problems = {
             kind: f"the last {kind} has failed: {why}"
@@ -83,7 +109,7 @@ class Backups(Controller):
             record["busy"] = True
         return record | {
             "format": 1,
-            "status": address and f"to {address}{doing}",
+            "status": f"to {address}{doing}",
             "protection": {
                 "warnings": warnings,
                 "last_good": {kind: record[kind] for kind in RETRY if kind in record},

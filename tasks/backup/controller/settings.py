@@ -60,11 +60,14 @@ def taking_part(view: View) -> list[Node]:
     return [n for n in view.nodes.values() if n.id == view.me.id or (n.is_up and n.values)]
 
 
+def has_target(view: View) -> bool:
+    return isinstance(view.vars.get("backup_target"), str)
+
+
 def target_of(view: View) -> Target:
-    address = view.vars.get("backup_target")
-    if not isinstance(address, str) or "password" not in view.secrets:
+    if not has_target(view) or "password" not in view.secrets:
         raise Failure("no target is set up; the operator runs: cluster-os backup setup TARGET")
-    return Target(address, view.secrets)
+    return Target(view.vars["backup_target"], view.secrets)
 
 
 def reason_to_stay(view: View) -> str | None:
@@ -92,6 +95,13 @@ def keep_of(variables: Values) -> dict[str, int]:
     ):
         raise Failure(f"backup_keep must give counts for {', '.join(KEEP)}", is_final=True)
     return KEEP | given
+
+
+def share_of(variables: Values) -> int:
+    share = variables.get("backup_versions_share", 25)
+    if type(share) is not int or not 0 <= share <= 75:
+        raise Failure("backup_versions_share must be a number from 0 to 75", is_final=True)
+    return share
 
 
 def last_due(hours: list[int], now: datetime) -> float:

@@ -30,8 +30,8 @@ def may_access(uid: int, groups: list[int], owner: int, group: int, mode: int, a
 
 
 class Writer:
-    def __init__(self, may_overwrite: bool, total_bytes: int) -> None:
-        self.may_overwrite, self.total_bytes = may_overwrite, total_bytes
+    def __init__(self, may_overwrite: bool, total_bytes: int, groups: list[int]) -> None:
+        self.may_overwrite, self.total_bytes, self.groups = may_overwrite, total_bytes, groups
         self.restored = self.kept = self.skipped = self.done_bytes = 0
         # The new folders above the current file. They get their mode and time last.
         self.folders: list[tuple[Path, tarfile.TarInfo]] = []
@@ -47,9 +47,7 @@ class Writer:
     def write_or_skip(self, path: Path, about: tarfile.TarInfo, content: IO[bytes] | None) -> bool:
         access = READ | ENTER if about.isdir() else READ
         try:
-            if not may_access(
-                os.getuid(), os.getgroups(), about.uid, about.gid, about.mode, access
-            ):
+            if not may_access(os.getuid(), self.groups, about.uid, about.gid, about.mode, access):
                 raise OSError(errno.EACCES, "you had no permission to read it")
             self.write(path, about, content)
             self.advance(0)
@@ -126,11 +124,16 @@ def set_mode(file: Path | int, about: tarfile.TarInfo) -> None:
     os.utime(file, (about.mtime, about.mtime))
 
 
+def mode_of(entry: Values) -> int:
+    """Go has the sticky and setgid bits elsewhere."""
+    mode: int = entry.get("mode", 0)
+    return mode & 0o777 | mode >> 11 & 0o1000 | mode >> 12 & 0o2000
+
+
 def info_of(entry: Values) -> tarfile.TarInfo:
-    about, mode = tarfile.TarInfo(), entry.get("mode", 0)
+    about = tarfile.TarInfo()
     about.type = tarfile.DIRTYPE if entry["type"] == "dir" else tarfile.REGTYPE
-    # Go has the sticky and setgid bits elsewhere.
-    about.mode = mode & 0o777 | mode >> 11 & 0o1000 | mode >> 12 & 0o2000
+    about.mode = mode_of(entry)
     about.uid, about.gid, about.mtime = entry["uid"], entry["gid"], entry["mtime"]
     about.size = entry.get("size", 0)
     return about
@@ -158,7 +161,7 @@ def unpack_folder(job: Values, source: IO[bytes], writer: Writer) -> None:
 
 def unpack(job: Values, source: IO[bytes]) -> Values:
     top, about = Path(job["to"]), info_of(job["entry"])
-    writer = Writer(job["overwrite"], job.get("bytes", about.size))
+    writer = Writer(job["overwrite"], job.get("bytes", about.size), job.get("groups", []))
     if about.isfile() and top.is_dir():
         top /= job["entry"]["name"]
     if about.isfile() and os.path.lexists(top) and not job["overwrite"]:
@@ -166,6 +169,8 @@ def unpack(job: Values, source: IO[bytes]) -> Values:
     for parent in reversed([each for each in top.parents if not os.path.lexists(each)]):
         parent.mkdir(mode=0o700)
         set_owner(parent, about)
+        if mode := job["entry"].get("above", {}).get(str(parent)):
+            parent.chmod(mode | 0o700)
     writer.write(top, about, source)
     if about.isdir():
         unpack_folder(job, source, writer)

@@ -18,6 +18,11 @@ argument_specs:
           monthly: {type: int, context: {min: 0, strict: true}}
           yearly: {type: int, context: {min: 0, strict: true}}
         context: {strict: true}
+      backup_versions_share:
+        description: How much of one node's disk the hourly versions may take, in percent. 0 deletes them, and keeps none.
+        type: int
+        default: 25
+        context: {min: 0, max: 75, strict: true}
       backup_target:
         description: Where the backups go.
         type: raw

@@ -14,3 +14,4 @@ for name, value in list(vars(settings).items()):
         setattr(settings, name, TOP / "node" / value.relative_to("/"))
 
 from .machine import empty_repository, machine  # noqa: E402, F401
+from .versions import room  # noqa: E402, F401

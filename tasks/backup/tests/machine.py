@@ -73,7 +73,7 @@ class Machine:
         controller = service.Backups.__new__(service.Backups)
         controller.jobs, controller.obstacle = self.jobs, ""
         controller.schedule(View(**vars(self.view) | {"paused": True}), self.target)
-        return controller.values(self.view)
+        return controller.backup_values(self.view)
 
     def warnings(self) -> str:
         return "; ".join(each["what"] for each in self.values()["protection"]["warnings"])

@@ -35,3 +35,13 @@ def test_a_mistyped_setting_is_refused(value):
     for read, name in [(hours_of, "backup_hours"), (keep_of, "backup_keep")]:
         with pytest.raises(Failure, match=name):
             read({name: value})
+
+
+@pytest.mark.parametrize(("at", "expected"), [("2026-12-20 22:59", "a"), ("2026-12-20 23:00", "b")])
+def test_a_time_means_the_last_backup_up_to_that_minute(at, expected):
+    assert choose(BACKUPS, at).id[0] == expected
+
+
+@pytest.mark.parametrize("at", ["0:00", "today", "today 9:30", "yesterday", "yesterday 14:00"])
+def test_a_time_may_be_of_today_or_yesterday(at):
+    assert choose([Backup("a", datetime(2020, 1, 1), True, [])], at).id == "a"

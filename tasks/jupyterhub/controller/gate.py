@@ -16,7 +16,15 @@ from typing import Any
 from cluster_os import wire
 from cluster_os.system import Failure, Refusal, run, write_file
 
-from . import gate_class, gate_course, gate_jobs, gate_keys, gate_lessons, gate_reports
+from . import (
+    gate_class,
+    gate_course,
+    gate_jobs,
+    gate_keys,
+    gate_lessons,
+    gate_reports,
+    gate_restore,
+)
 from .accounts import UNSAVED
 from .gate_users import account_of, as_user, ask_users, groups_of, last_day_of, settings
 
@@ -78,6 +86,8 @@ def answer(request: dict[str, Any]) -> object:
         case "keys" if request["source"] == "hub":
             gate_keys.find(account, "hub", request["id"])
             return ask_users("delete-key", request, "user")
+        case "restore":
+            return gate_restore.ask(account, request["restore"])
         case "roster":
             return gate_class.roster(account, request["course"])
         case "teacher":

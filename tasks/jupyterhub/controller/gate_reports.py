@@ -129,6 +129,6 @@ def report(name: str, user: str) -> object:
         "time_limits": time_limits,
         "usage": usage,
         "history": lambda: of_role("monitoring", "history"),
-        "backups": lambda: of_role("backup", "list")[-10:],
+        "backups": lambda: [e for e in of_role("backup", "list") if "complete" in e][-10:],
     }
     return common[name]()

@@ -16,6 +16,7 @@ from keys import KeysHandler
 from logins import ClusterAuthenticator
 from node import SETTINGS
 from patient_proxy import PatientProxy
+from restore_page import RestoreHandler
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
@@ -49,6 +50,7 @@ if SETTINGS.get("domain_url"):
 default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
 default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
+default_handlers += [("/restore", RestoreHandler)]
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True

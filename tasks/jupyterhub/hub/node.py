@@ -14,6 +14,7 @@ AT_START = json.loads(Path("/secret/settings.json").read_text())
 COUNTS = {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16, "teacher": 6, "student": 8}
 # Handing in never waits for other students' pages, as its time counts.
 SLOTS = {kind: asyncio.Semaphore(count) for kind, count in (COUNTS | {"hand-in": 16}).items()}
+SLOTS["restore"] = asyncio.Semaphore(4)
 MAX_ANSWER = 2**23
 
 
@@ -50,6 +51,8 @@ class ErrorPage(web.HTTPError):
 def slot_of(request: dict[str, Any]) -> asyncio.Semaphore:
     if request.get("report") == "disk":
         return SLOTS["disk"]
+    if request["ask"] == "restore":
+        return SLOTS["restore"]
     if request["ask"] == "student":
         return SLOTS[
             "hand-in" if request["student"]["action"] in ("submit", "hand-in") else "student"

@@ -8,6 +8,7 @@ from cluster_os.view import read_view
 
 from . import decide, gluster, units
 from .node import MOVING, brick_folder, read_state
+from .space import beside
 from .system import MOUNT, NAME, SETTINGS, read_settings
 from .view import View, Volume, view_of
 
@@ -86,7 +87,8 @@ def backup(verb: str) -> None:
         volume = state.volume
         if len(volume.servers) == 1 or (not volume.filling and is_healed_soon(view, volume)):
             found["source"] = state.local.bricks[view.address]
-    print(json.dumps(found))
+    brick = state.local.bricks[view.address] if state.is_server and state.local else ""
+    print(json.dumps(found | (beside(brick, view.reserve) if brick and not view.nfs else {})))
 
 
 def disk(verb: str) -> None:

@@ -56,6 +56,11 @@ def write_reserve(brick: str, reserve: str) -> None:
     write_file(RESERVE, json.dumps(kept), 0o644)
 
 
+def beside(brick: str, reserve: str) -> dict[str, str | int]:
+    """For the role backup, which keeps its versions on the same disk."""
+    return {"beside": os.path.dirname(brick), "reserve": reserved_bytes(os.statvfs(brick), reserve)}
+
+
 def count_homes(brick: str) -> dict[str, int]:
     du = ["nice", "du", "-0", "-m", "--max-depth=1", f"{brick}/home"]
     # It fails for each file that vanishes meanwhile. Its last row is the sum.

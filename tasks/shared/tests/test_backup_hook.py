@@ -8,11 +8,11 @@ from ..controller.view import Volume
 from .views import A, at, make_view
 
 
-@pytest.mark.parametrize(("states", "source"), [("up up", "/brick"), ("up down", None)])
+@pytest.mark.parametrize(("states", "source"), [("up up", "/usr"), ("up down", None)])
 def test_a_file_that_is_being_written_does_not_move_the_backup_to_the_mount(
     monkeypatch, capsys, states, source
 ):
-    local = SimpleNamespace(bricks={at(1)[0]: "/brick"})
+    local = SimpleNamespace(bricks={at(1)[0]: "/usr"})
     state = SimpleNamespace(is_server=True, volume=Volume(A, 1, tuple(at(1, 2))), local=local)
     answers = iter([False, False, True])
     monkeypatch.setattr(hooks, "current_view", lambda: make_view(states, {}))

@@ -19,7 +19,7 @@ export interface OldHome {
 type Shell = Pick<RootShell, 'read' | 'start'>
 
 const LIST_LIMIT_MS = 300_000
-const WORK_LIMIT_MS = 6 * 3_600_000
+export const WORK_LIMIT_MS = 6 * 3_600_000
 
 /** A folder NAME or NAME@UID counts only if a removed user owns it. Others may be the site's. */
 export async function findOldHomes(

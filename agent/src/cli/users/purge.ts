@@ -1,9 +1,10 @@
 // cluster-os user purge: lists the homes of removed users on all nodes, asks, and deletes them.
 import { join } from 'node:path'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
-import { parseDesired } from '../../cluster/config/document.ts'
+import { parseDesired, withServices } from '../../cluster/config/document.ts'
 import { type RemovedUsers, withRemoved } from '../../cluster/config/removed-users.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError, ERROR_CODES } from '../../shared/errors.ts'
@@ -17,7 +18,7 @@ import { askMembers } from '../node/members.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
 import { type UserFlags, usersOf } from './entries.ts'
-import { archiveHome, deleteHome, findOldHomes, mebibytesOf, type OldHome } from './old-homes.ts'
+import { archiveHome, deleteHome, findOldHomes, mebibytesOf, type OldHome, WORK_LIMIT_MS } from './old-homes.ts'
 
 const SHARED_HOMES = '/shared/home'
 
@@ -77,6 +78,8 @@ export async function purgeUsers(
   for (const home of homes) {
     await visit(home.member, (shell) => purgeHome(shell, home, archive, context))
   }
+  const member = homes.find(({ place }) => place === 'all')?.member
+  if (member !== undefined) await visit(member, (shell) => purgeVersions(shell, view, context))
   await record(homes, down.length === 0 && homes.length === found.length, flags, context)
   return exitCode
 }
@@ -147,6 +150,20 @@ async function purgeHome(
   }
   await deleteHome(shell, home)
   context.write(`${escapeLine(`deleted on ${home.place}: ${home.path}`)}\n`)
+}
+
+/** The nodes also do this by themselves each hour, so a failure stops nothing. */
+async function purgeVersions(
+  shell: RootShell,
+  { documents, services = [] }: ConfigView,
+  context: CommandContext,
+): Promise<void> {
+  const { role, command } = providerOf('versions')
+  const desired = parseDesired(documents.at(-1)?.text ?? '', 'the configuration')
+  if (withServices(desired, services).roles.get(role)?.isOff !== false) return
+  context.writeError('deleting their earlier versions\n')
+  const later = 'echo "the versions could not be reached; they are deleted within an hour"'
+  context.write(await shell.read(`cluster-os ${command} || ${later}`, WORK_LIMIT_MS))
 }
 
 /** The uids stay reserved. A name is needed only while a node may still have its home. */

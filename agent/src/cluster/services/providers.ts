@@ -7,6 +7,8 @@ interface Duties {
   readonly accounts: object
   /** Its command is `upgrade --system`. */
   readonly updates: object
+  /** It keeps earlier versions of the homes, and this command takes the purged ones out. */
+  readonly versions: { readonly command: string }
   /** It runs the jobs that `setup` suggests. */
   readonly jobs: object
   /** It keeps a desktop from suspending its machine. */
