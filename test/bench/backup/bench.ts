@@ -7,7 +7,8 @@ import { addDisk } from '../../lab/disks.ts'
 import { Environments } from '../../lab/environments.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { brickOf } from '../../lab/shared.ts'
-import { type Row, runRows, timed } from '../ratios.ts'
+import { isChosen, type Row, runRows, timed } from '../ratios.ts'
+import { removeSchools, VERSION_ROWS } from './versions.ts'
 
 const NOW = 'cluster-os backup now'
 const RESTIC = 'restic -q -r /srv/usb/peer -p /root/password'
@@ -45,7 +46,7 @@ const ROWS: Row[] = [
   },
 ]
 
-try {
+async function setUpBackups(): Promise<void> {
   await cluster.join(node)
   const operator = await Environments.on(node, cluster)
   await cluster.ready('shared')
@@ -55,7 +56,12 @@ try {
   const { stdout, stderr } = await operator.operate('backup setup node1:/srv/usb/backup')
   assert.match(stdout, /backed up 100\d{3} files/, stderr)
   await node.read(`cluster-os backup check && ${RESTIC} init && ${RESTIC} backup /root/many`)
-  await runRows('## Backups', ROWS)
+}
+
+try {
+  if (ROWS.some(({ id }) => isChosen(id))) await setUpBackups()
+  await runRows('## Backups', [...ROWS, ...VERSION_ROWS])
 } finally {
+  await removeSchools()
   await cluster.started.remove()
 }

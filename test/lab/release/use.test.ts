@@ -16,6 +16,7 @@ import { notebookTests } from '../acceptance/notebooks.ts'
 import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
 import { ownSoftwareTests } from '../acceptance/own-software.ts'
 import { projectTests } from '../acceptance/projects.ts'
+import { restorePageTests } from '../acceptance/restore-page.ts'
 import { assertNothingPending } from '../costs.ts'
 import { addReleaseDisk } from './disk.ts'
 
@@ -36,6 +37,7 @@ dataSetTests(test, lab)
 ownSoftwareTests(test, lab)
 ownEnvironmentTests(test, lab)
 projectTests(test, lab)
+restorePageTests(test, lab)
 notebookTests(test, lab)
 classroomTests(test, lab)
 assignmentTests(test, lab)

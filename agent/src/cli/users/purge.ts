@@ -18,7 +18,14 @@ import { askMembers } from '../node/members.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
 import { type UserFlags, usersOf } from './entries.ts'
-import { archiveHome, deleteHome, findOldHomes, mebibytesOf, type OldHome, WORK_LIMIT_MS } from './old-homes.ts'
+import {
+  archiveHome,
+  deleteHome,
+  findOldHomes,
+  mebibytesOf,
+  type OldHome,
+  WORK_LIMIT_MS,
+} from './old-homes.ts'
 
 const SHARED_HOMES = '/shared/home'
 

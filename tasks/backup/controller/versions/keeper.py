@@ -89,7 +89,7 @@ class Keeper:
                 if self.is_held or now < self._retry_at:
                     return
                 if now - self._holder_since >= RETRY_S and self.is_due():
-                    self.make(lambda _: None)
+                    self.make(self.stop_unless_holder)
                 elif self.store.since and self.place and now >= self._tidy_at:
                     self.tidy()
         except Interrupted:
@@ -100,6 +100,10 @@ class Keeper:
             self._retry_at = time.monotonic() + min(RETRY_S * self.failures, HOUR_S)
             log(f"the versions have failed: {error}")
             self._on_change()
+
+    def stop_unless_holder(self, _progress: str) -> None:
+        if not self.is_holder:
+            raise Interrupted("another node makes the versions")
 
     def survey(self) -> None:
         """Without a role that provides a folder, there is nothing to keep."""
@@ -119,6 +123,7 @@ class Keeper:
         self._on_change()
 
     def is_due(self) -> bool:
+        """Versions on a node that is down do not count, as nobody can restore from them."""
         others = [holders.report_of(n).newest for n in holders.with_versions(self._current())]
         times = [*others, *(each.at for each in self.store.versions)]
         return not any(0 <= time.time() - at < HOUR_S for at in times)
@@ -200,13 +205,13 @@ class Keeper:
         store.repair()
         old = plan.expired(store.versions, time.time(), self.is_holder)
         store.forget(old)
-        if old and not store.versions:
+        if not store.versions and not self.is_holder:
             store.remove()
         elif not self.purge() and any(time.time() - e.at > 3 * plan.HOURLY_S // 2 for e in old):
             with self._removing():
                 store.prune()
         # The next pass then has room without a second try.
-        if store.measure() > 0.9 * (budget := self.budget()):
+        if store.since and store.measure() > 0.9 * (budget := self.budget()):
             self.shrink(budget // 5)
         self._on_change()
 
