@@ -114,7 +114,7 @@ def restore(
     entry, *pipes = find(repository, backup, reader, request["path"], "fifo")
     if entry["type"] not in ("file", "dir"):
         raise Failure(f"{entry['path']} is a {entry['type']}; restore the folder that it is in")
-    job = {
+    job: Values = {
         "uid": reader.uid,
         "groups": reader.groups,
         "entry": entry | {"mtime": time_of(entry["mtime"]).timestamp()},

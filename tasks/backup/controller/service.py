@@ -65,7 +65,7 @@ class Backups(Controller):
     def values(self, view: View) -> Values:
         """While a node keeps versions, it alone has a line in `status`, or one that is at work."""
         versions = report.published(self.keeper, view)
-        values = self.backup_values(view) if has_target(view) else {"format": 1}
+        values: Values = self.backup_values(view) if has_target(view) else {"format": 1}
         own = values.get("protection", {})
         is_shown = self.jobs.running or holders.holder(view) in (None, view.me)
         notes = [*versions.notes, values.get("status", NO_TARGET)] if is_shown else []

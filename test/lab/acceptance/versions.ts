@@ -1,4 +1,4 @@
-// The hourly versions on a disk that fills up, and when their node dies. The nodes need a data disk.
+// The hourly versions on a disk that fills, and when their node dies. The nodes need a data disk.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { DATA_DISK } from '../disks.ts'

@@ -160,7 +160,7 @@ class Keeper:
             store.create(place)
             self._on_change()
         store.repair()
-        source, need = place.get("source", place["path"]), 0
+        source, need = place.get("source") or place["path"], 0
         while True:
             before = store.measure()
             try:

@@ -10,6 +10,7 @@ from cluster_os.system import Failure, run
 from cluster_os.view import Values
 
 from .. import restore
+from ..restic import time_of
 from ..settings import Say
 from .files import literal
 from .keeper import Keeper
@@ -66,7 +67,7 @@ def newest_with(store: Store, path: object) -> Version:
 def entries_now(uid: int, top: str, folder: str) -> dict[str, tuple[str, int, float]]:
     """With the user's rights: each name's kind, size and time."""
     account = pwd.getpwuid(uid)
-    rights = {"user": uid, "group": account.pw_gid, "cwd": "/"}
+    rights: Values = {"user": uid, "group": account.pw_gid, "cwd": "/"}
     groups = os.getgrouplist(account.pw_name, account.pw_gid)
     words = ["sh", "-c", LIST_NOW, "sh", top, folder, r"%y %s %T@ %f\0"]
     rows = (
@@ -80,7 +81,7 @@ def state_of(entry: Values, now: tuple[str, int, float] | None, at: float) -> st
         return "deleted"
     if entry["type"] != "file":
         return "exists"
-    earlier = restore.time_of(entry["mtime"]).timestamp()
+    earlier = time_of(entry["mtime"]).timestamp()
     is_same_time = abs(now[2] - earlier) < SAME_TIME_S and not earlier < at < now[2]
     return "same" if now[:2] == ("f", entry["size"]) and is_same_time else "changed"
 

@@ -76,7 +76,7 @@ class Router:
             self._restores.pop(uid, None)
         home, found = pwd.getpwuid(uid).pw_dir, self._all(uid, say)
         path = os.path.normpath(os.path.join(home, request.get("path") or ""))
-        page = {"restore": restore, "versions": [each for _, each in found], "path": path}
+        page: Values = {"restore": restore, "versions": [each for _, each in found], "path": path}
         try:
             is_there = any(each["id"] == request.get("at") for _, each in found)
             node, version = chosen(found, request["at"] if is_there else "")

@@ -130,7 +130,7 @@ class Store:
             if reason not in VANISHED:
                 skipped.add(path, reason)
 
-        top, source = place["path"], place.get("source", place["path"])
+        top, source = place["path"], place.get("source") or place["path"]
         skipped = Skipped(lambda path, reason: is_users_file([top], path, reason))
         new = replace(new, source=f"{source} {os.stat(source).st_ino}")
         words = [f"--tag={TAG}", *files.options_for(new.scope, top, place.get("exclude", [])), top]
