@@ -61,10 +61,9 @@ async function asTeacher(lab: ServicesLab, page: Page): Promise<void> {
 
 export function restorePageTests(test: Suite, lab: ServicesLab): void {
   test('undelete: a student gets back a folder and an earlier file, and a classmate neither', async () => {
-    const list =
-      'login,groups\nundo.ada,history\nundo.bob,history\nundo.eve,history history-teachers'
-    await lab.node.read(`echo '${list}' >/root/undo.csv`)
-    await linksOf(lab, 'import /root/undo.csv')
+    await lab.node.read("printf 'login\\nundo.ada\\nundo.bob\\nundo.eve\\n' >/root/undo.csv")
+    await linksOf(lab, 'import /root/undo.csv --group history')
+    await lab.operator.operated('user add undo.eve --groups history,history-teachers')
     const files = `mkdir -p results/deep; echo 1 >results/a; echo 2 >results/deep/b`
     await lab.as('undo.ada', `${files}; echo good >'${ESSAY}'`)
     await untilThere(lab.node, `runuser -u undo.eve -- mkdir ${COURSE}/handouts/week1`)
