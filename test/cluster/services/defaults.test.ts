@@ -114,6 +114,16 @@ test('a flag of cluster init changes only the settings that it stands for', () =
   assert.deepEqual(changed.toSorted(), Object.keys(LIVE.vars).toSorted())
 })
 
+test('a cluster with /shared keeps versions, whatever its age, unless they are switched off', () => {
+  const backup = (document: string, services: string[]) =>
+    withServices(parseDesired(document, 'cluster.yml'), services).roles.get('backup')?.isOff
+  assert.equal(backup('', ['users', 'shared']), false)
+  assert.equal(backup('roles: {shared: {}}', []), false)
+  assert.equal(backup('roles: {backup: {state: off}}', ['shared']), true)
+  assert.equal(backup('roles: {shared: {state: off}}', ['shared']), true)
+  assert.equal(backup('', ['users']), undefined)
+})
+
 test('no playbook can ask which services a cluster began with', () => {
   const files = globSync(['tasks/**/*.{yml,j2}', 'agent/src/cluster/rollout/*.ts'], { cwd: ROOT })
   for (const file of files) {
