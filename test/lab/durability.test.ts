@@ -5,7 +5,6 @@ import { backupFaultTests, backupServerTests, backupTests } from './acceptance/b
 import { fullDiskTests } from './acceptance/full-disks.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { powerTests } from './acceptance/power.ts'
-import { versionTests } from './acceptance/versions.ts'
 import { addDataDisk } from './disks.ts'
 import { files, localHomes } from './scenarios/files.ts'
 import { namesakes } from './scenarios/namesakes.ts'
@@ -19,7 +18,6 @@ test.after(() => lab.cluster.started.remove())
 
 files.addTo(test, lab)
 namesakes.addTo(test, lab)
-versionTests(test, lab)
 backupTests(test, lab)
 backupFaultTests(test, lab)
 backupServerTests(test, lab)

@@ -169,14 +169,16 @@ class Keeper:
                 for each in self.wanted(sizes, at):
                     store.add(place, each, watch)
                 break
-            except (OutOfSpace, TargetFull):
-                if not store.versions and need:
-                    self.shrink(need)
-                    raise Failure("the disk has no room for a version") from None
+            except TargetFull:
+                # Something else has filled the disk, so the versions within their budget stay.
+                self.shrink(0)
+                raise Failure("the disk is full") from None
+            except OutOfSpace:
+                was_last_try = need > self.budget()
                 need = 2 * max(need, store.measure() - before, self.budget() // 20, 1)
                 self.shrink(need)
-                if not store.since:
-                    raise Failure("the disk is full") from None
+                if was_last_try or not store.since:
+                    raise Failure("the disk has no room for a version") from None
         store.note_users(source, at)
         made = store.versions[-1]
         self.tidy()
@@ -238,9 +240,9 @@ class Keeper:
                 while store.versions and store.held + spare > (budget := self.budget()):
                     store.forget(plan.next_to_drop(store.versions, store.held > 2 * budget))
                     store.prune()
-            except (TargetFull, OSError) as error:
+            except (Failure, OSError) as error:
                 log(f"cannot shrink the versions: {error}")
-                store.remove()
+                store.load()
             if store.held > self.budget():
                 store.remove()
         log(
