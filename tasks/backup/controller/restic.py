@@ -127,9 +127,9 @@ def confined(mounts: dict[str, str]) -> list[str]:
 
 class Repository:
     def __init__(
-        self, options: list[str], environment: dict[str, str], prefix: Sequence[str] = ()
+        self, options: list[str], environment: dict[str, str], prefix: Sequence[str] = ("nice",)
     ) -> None:
-        self._command = [*prefix, "nice", "restic", *options]
+        self._command = [*prefix, "restic", *options]
         self._environment = {
             "PATH": os.environ["PATH"],
             "RESTIC_PROGRESS_FPS": "0.2",

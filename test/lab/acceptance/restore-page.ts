@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import type { Suite } from '../../harness.ts'
-import { inBrowser, screenshot } from '../browser.ts'
+import { inBrowser } from '../browser.ts'
 import { untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { follow, linkOf, linksOf, PASSWORD, save } from './students.ts'
@@ -26,7 +26,6 @@ async function asStudent(lab: ServicesLab, page: Page): Promise<void> {
   assert.match(await rowOf(page, 'results/'), /deleted/)
   assert.match(await rowOf(page, ESSAY), /changed/)
   assert.equal(await page.locator('main b').count(), 0)
-  await screenshot(page, 'restore.png')
   await press(page, 'Restore: results')
   assert.match(await page.innerText('#done'), /Restored 2 files/)
   assert.equal(await lab.as('undo.ada', 'cat results/a results/deep/b'), '1\n2')

@@ -17,6 +17,7 @@ SOFTWARE = (
     *(".conda", "anaconda3", "miniconda3", "miniforge3"),
 )
 TRASH = ".local/share/Trash"
+YIELDING = ("ionice", "-c3", "nice", "-n19")
 # restic's record of a file, compressed.
 ENTRY_BYTES = 200
 IS_SOFTWARE = re.compile(
@@ -43,7 +44,7 @@ def scan(source: str, exclude: Sequence[str], say: Say) -> Sizes:
     tests = [word for name in CACHES for word in ("-o", "-name", name)]
     tests += ["-o", "-regex", f"./home/[^/]*/{TRASH}"]
     action = ["(", *tests[1:], ")", "-prune", "-o", "-printf", r"%s %h/\0"]
-    command = ["ionice", "-c3", "nice", "find", *(f"./{each}" for each in tops), *action]
+    command = [*YIELDING, "find", *(f"./{each}" for each in tops), *action]
     sizes: Sizes = Counter()
     if not tops:
         return sizes

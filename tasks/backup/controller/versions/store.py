@@ -32,11 +32,10 @@ RESERVE_SHARE = 12
 
 class Store:
     def __init__(self) -> None:
-        self.repository = Repository(
-            [f"--repo={LINK}/restic", f"--password-file={LINK}/password", "--no-cache"],
-            {"RESTIC_PROGRESS_FPS": "1"},
-            ["ionice", "-c3"],
-        )
+        options = [f"--repo={LINK}/restic", f"--password-file={LINK}/password", "--no-cache"]
+        # A pass yields to users. A user's restore does not, nor does making room for their files.
+        self.repository = Repository(options, {}, [])
+        self._yielding = Repository(options, {"RESTIC_PROGRESS_FPS": "1"}, files.YIELDING)
         self.load()
 
     def load(self) -> None:
@@ -139,7 +138,7 @@ class Store:
             earlier = [each for each in self.versions if each.at < new.at] or self.versions
             same = [each for each in earlier if each.source == new.source]
             words += [f"--parent={(same or earlier)[-1].id}", *["--ignore-inode"] * (not same)]
-        summary = copy(self.repository, words, {top: source}, skip, say)
+        summary = copy(self._yielding, words, {top: source}, skip, say)
         if skipped.fault:
             raise Failure(f"cannot read {skipped.fault}")
         self.versions += [replace(new, id=summary["snapshot_id"][:8], unreadable=skipped.count)]
