@@ -1,12 +1,18 @@
 """Files that the home reaches by a link, such as a course's folders."""
 
+import asyncio
 import os
 import re
-from typing import Any
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import IO, Any
 
-from cluster_kernels import Contents
+from cluster_common import is_sticky, may_remove, take_over
+from cluster_deleting import ContentsWithTrash
 from jupyter_core.paths import is_hidden
 from jupyter_server.base.handlers import AuthenticatedFileHandler
+from jupyter_server.services.contents.filecheckpoints import AsyncFileCheckpoints
 from tornado import web
 
 HANDED_IN = re.compile(r"/shared/groups/[^/]+/hand-in/")
@@ -23,7 +29,42 @@ class FilesThroughLinks(AuthenticatedFileHandler):
         return target
 
 
-class CourseContents(Contents):
+class OwnCheckpoints(AsyncFileCheckpoints):
+    def checkpoint_path(self, checkpoint_id: str, path: str) -> Any:
+        """In `common`, the usual folder would belong to the first student who saves there."""
+        is_common = is_sticky(Path(self._get_os_path(path.strip("/"))).parent)
+        self.checkpoint_dir = ".ipynb_checkpoints" + f"-{os.getuid()}" * is_common
+        return super().checkpoint_path(checkpoint_id, path)
+
+
+def open_existing(path: str, flags: int) -> int:
+    return os.open(path, flags & ~os.O_CREAT)
+
+
+class CourseContents(ContentsWithTrash):
+    def _checkpoints_class_default(self) -> type:
+        return OwnCheckpoints
+
+    @contextmanager
+    def atomic_writing(self, os_path: str, text: bool = True, **more: Any) -> Iterator[IO[Any]]:
+        """In a sticky folder, Linux refuses O_CREAT for another's file, even to a teacher."""
+        path = Path(os_path)
+        if is_sticky(path.parent) and path.exists() and path.stat().st_uid != os.getuid():
+            mode = "w" if text else "wb"
+            with self.perm_to_403(os_path), open(path, mode, opener=open_existing, **more) as file:
+                yield file
+        else:
+            with super().atomic_writing(os_path, text=text, **more) as file:
+                yield file
+
+    async def rename_file(self, old_path: str, new_path: str) -> None:
+        if os.path.lexists(path := Path(self._get_os_path(old_path.strip("/")))):
+            await asyncio.to_thread(take_over, path)
+            # Jupyter would copy it before it fails.
+            if not may_remove(path):
+                raise web.HTTPError(403, "Permission denied: %s", old_path)
+        await super().rename_file(old_path, new_path)
+
     def _files_handler_class_default(self) -> type:
         return FilesThroughLinks
 

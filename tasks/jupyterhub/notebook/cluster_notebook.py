@@ -7,6 +7,7 @@ from importlib.util import find_spec
 from typing import Any
 
 import psutil
+from cluster_deleting import serve_trash
 from cluster_handouts import explain_wrong_links
 from cluster_kernels import set_defaults
 from cluster_ports import restrict_proxy
@@ -56,3 +57,4 @@ def _load_jupyter_server_extension(server: Any) -> None:
         watch = IdleWatch(server, limit_s)
         PeriodicCallback(watch, 1000 * watch.every_s).start()
     set_defaults(server)
+    serve_trash(server)

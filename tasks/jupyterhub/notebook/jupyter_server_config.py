@@ -19,9 +19,8 @@ c.ServerApp.kernel_spec_manager_class = "cluster_kernels.KernelSpecs"
 c.ServerApp.kernel_manager_class = "cluster_kernels.Kernels"
 c.ServerApp.contents_manager_class = "cluster_course_files.CourseContents"
 c.ServerApp.kernel_websocket_connection_class = "cluster_memory.KernelConnection"
-# JupyterLab cannot show or empty a trash folder, which would fill the home unseen.
+# cluster_deleting.py has the trash. With Jupyter's own, the menu would have no entry Delete.
 c.FileContentsManager.delete_to_trash = False
-c.FileContentsManager.always_delete_dir = True
 
 # JupyterLab would ask the internet for news, updates and extensions.
 c.LabApp.news_url = None

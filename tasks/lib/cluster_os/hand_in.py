@@ -6,6 +6,7 @@ opened relative to its open parent, no link is followed, and only the open file 
 
 import csv
 import grp
+import hashlib
 import io
 import json
 import os
@@ -44,6 +45,8 @@ class Work:
     skipped: list[str] = field(default_factory=list)
     # Only a submission has one.
     receipt: str = ""
+    # Of the paths and contents of its files, if they were read.
+    digest: str = ""
 
 
 def own_courses(as_teacher: bool = False) -> list[str]:
@@ -128,6 +131,7 @@ def names_in(fd: int) -> list[str]:
 class Walk:
     work: Work
     uid: int
+    with_digest: bool = False
     entries: int = 0
     size_bytes: int = 0
 
@@ -142,7 +146,7 @@ class Walk:
                 if stat.S_ISDIR(status_of(fd).st_mode):
                     self.visit_folder(fd, path, to)
                 else:
-                    self.visit_file(fd, to)
+                    self.visit_file(fd, path, to)
         except Skipped as reason:
             self.work.skipped.append(f"{printable(str(path))}: {reason}")
 
@@ -168,13 +172,16 @@ class Walk:
                 shutil.rmtree(to)
             raise
 
-    def visit_file(self, fd: int, to: Path | None) -> None:
+    def visit_file(self, fd: int, path: Path, to: Path | None) -> None:
         size = status_of(fd).st_size
         if self.size_bytes + size > MAX_BYTES:
             raise Skipped(f"more than {MAX_BYTES >> 20} MiB in all")
         with reading(), open(fd, "rb", closefd=False) as file:
-            content = file.read(size) if to else b""
+            content = file.read(size) if self.with_digest else b""
         self.record_time(fd)
+        if self.with_digest:
+            before = os.fsencode(f"{self.work.digest}\0{path}\0")
+            self.work.digest = hashlib.sha256(before + content).hexdigest()
         if to:
             to.parent.mkdir(parents=True, exist_ok=True)
             to.write_bytes(content)
@@ -184,7 +191,12 @@ class Walk:
 
 
 def read_work(
-    folder: Path, uid: int, prefix: str = "", to: Path | None = None, ignored: Collection[str] = ()
+    folder: Path,
+    uid: int,
+    prefix: str = "",
+    to: Path | None = None,
+    ignored: Collection[str] = (),
+    with_digest: bool = False,
 ) -> list[Work]:
     """The entries of a hand-in folder that are `prefix`, `prefix.*` or `prefix+*`; by default all.
 
@@ -194,11 +206,11 @@ def read_work(
     found = []
     try:
         with opened(folder, uid) as fd:
-            walk = Walk(Work(""), uid)
+            walk = Walk(Work(""), uid, with_digest=True)
             for name in (each for each in names_in(fd) if each not in ignored):
                 if prefix in ("", name) or name.startswith((f"{prefix}.", f"{prefix}+")):
                     work = Work(printable(name))
-                    walk = replace(walk, work=work) if to else Walk(work, uid)
+                    walk = replace(walk, work=work) if to else Walk(work, uid, with_digest)
                     walk.visit(fd, Path(name), to / name if to else None)
                     found.append(work)
     except Skipped as reason:

@@ -13,7 +13,7 @@ from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path, PurePosixPath
 
-from . import hand_in, wire
+from . import hand_in, wire, work_times
 from .hand_in import MAX_BYTES, MAX_DEPTH, MAX_ENTRIES, TOO_MANY, Work, is_plain, printable
 from .system import Failure, read_json
 from .times import shown
@@ -86,7 +86,9 @@ def work_of(
         found.append(work)
     # A student could give a folder of their own the name of a submission.
     taken = {each.name for each in found}
-    return hand_in.read_work(folder, student.pw_uid, prefix, to, taken) + found
+    copied_in = hand_in.read_work(folder, student.pw_uid, prefix, to, taken)
+    work_times.apply(copied_in, folder, student.pw_uid, folder_for(course, student))
+    return copied_in + found
 
 
 def handed_in(course: str, prefix: str = "") -> Iterator[tuple[str, list[Work]]]:

@@ -8,11 +8,11 @@ from pathlib import Path
 from cluster_os.system import Failure
 from cluster_os.view import read_view
 
-from . import catch_up, home_files, homes, hooks, rivals, units
+from . import catch_up, home_files, homes, hooks, rivals, units, upkeep
 from .mover import Mover
 from .node import obstacle
 from .service import Shared
-from .system import NAME
+from .system import NAME, read_settings
 from .view import view_of
 
 
@@ -48,6 +48,8 @@ def main(words: list[str]) -> None:
             print(catch_up.run(other))
         case ["rivals"]:
             print(json.dumps(rivals.repair()))
+        case ["upkeep", *chores]:
+            print("short" if upkeep.work(view_of(read_settings()), chores) else "done")
         case ["restore"]:
             homes.restore_all()
         case ["stage", local, home, node, since_ns]:

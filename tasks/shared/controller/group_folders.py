@@ -14,12 +14,13 @@ from cluster_os.hand_in import TEACHERS
 from cluster_os.system import log, write_file
 from cluster_os.view import Values
 
+from . import course_common
 from .system import MOUNT, NAME, STATE, read_object, write_json
 from .view import View
 
 GROUPS = MOUNT / "groups"
 # The volume, and the groups whose folders this node has seen to.
-DONE = STATE / "group-folders-v2.json"
+DONE = STATE / "group-folders-v3.json"
 # For folders that an NFS server has refused.
 RETRY_S = 60
 # The playbook includes it in Git's settings.
@@ -90,7 +91,10 @@ def make(view: View, source: str) -> None:
                 raise FileExistsError("it exists with another owner or mode")
             make_folder(GROUPS, 0, 0o755)
             make_folder(GROUPS / name, members, 0o750)
-            make_folder(GROUPS / name / "common", members, 0o2770)
+            if teachers:
+                course_common.protect(GROUPS / name / "common", members, teachers)
+            else:
+                make_folder(GROUPS / name / "common", members, 0o2770)
             make_folder(GROUPS / name / "handouts", teachers, 0o2775)
             if teachers and claim(GROUPS / name / "teachers", 0o2770):
                 make_folder(GROUPS / name / "teachers", teachers, 0o2770)

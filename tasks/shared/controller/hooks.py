@@ -1,12 +1,14 @@
 """The hooks `backup`, `disk`, `maintenance` and `sleep`: docs/extend/hooks.md."""
 
 import json
+import sys
 import time
+from contextlib import redirect_stdout
 
 from cluster_os.system import Failure, log, run, write_file
 from cluster_os.view import read_view
 
-from . import decide, gluster, units
+from . import decide, gluster, units, upkeep
 from .node import MOVING, brick_folder, read_state
 from .space import beside
 from .system import MOUNT, NAME, SETTINGS, read_settings
@@ -83,6 +85,9 @@ def backup(verb: str) -> None:
         raise Failure(f"{MOUNT} does not answer on this node")
     found = {"path": str(MOUNT), "exclude": [".glusterfs", ".glusterfs-anonymous-inode-*"]}
     state = read_state(view := current_view())
+    if verb == "source" and NAME == "shared":
+        with redirect_stdout(sys.stderr):
+            upkeep.record_times(view)
     if verb == "source" and state.is_server and state.volume and state.local and not view.nfs:
         volume = state.volume
         if len(volume.servers) == 1 or (not volume.filling and is_healed_soon(view, volume)):

@@ -15,6 +15,7 @@ from .space import write_notices
 from .steps import START_BRICK, due_steps
 from .submission_server import SubmissionServer
 from .system import NAME, read_settings, write_users
+from .upkeep import Upkeep
 from .view import View, Volume, view_of
 
 # glusterd starts its brick by itself once it has reached its peers.
@@ -29,6 +30,7 @@ class Shared(Controller):
         self.concerns: object = None
         self.protection = Protection()
         self.submissions = SubmissionServer()
+        self.upkeep = Upkeep()
         self.changed_at = 0.0
         # When all copies were last found whole, with the stamp from before that.
         self.healed: tuple[float, object] | None = None
@@ -58,6 +60,8 @@ class Shared(Controller):
         folder = str(cluster.vars.get("shared_brick_folder", view.brick_folder))
         if not reason and not cluster.paused and (folder == view.brick_folder or "{" in folder):
             reason = self.take_steps(view)
+        if not cluster.paused:
+            self.upkeep.update(view, self.protection.space.is_low)
         partner = self.protection.partner
         if gluster.SERVING.exists() and not cluster.paused:
             partner.update(view, read_state(view))

@@ -21,6 +21,7 @@ from cluster_os.hand_in import TEACHERS
 from cluster_os.system import Failure, fsync
 from cluster_os.view import Values, View
 
+from . import course_common
 from .group_folders import claim, make_folder
 from .system import STATE
 
@@ -134,9 +135,15 @@ class SubmissionServer:
         course, uid = str(request.get("course")), request["uid"]
         members, teachers = self.members(course), self.members(course + TEACHERS)
         students = {key: each for key, each in members.items() if teachers and key not in teachers}
+        if request.get("ask") in ("class", "take-over") and not (
+            uid in members and uid in teachers
+        ):
+            raise Failure("you are not a teacher of that course")
+        if request.get("ask") == "take-over":
+            common = hand_in.GROUPS / course / "common"
+            course_common.take_over(common, str(request.get("path")), uid, students)
+            return True
         if request.get("ask") == "class":
-            if uid not in members or uid not in teachers:
-                raise Failure("you are not a teacher of that course")
             return {
                 each["name"]: {key: each.get(key) or "" for key in ("email", "student_number")}
                 for each in students.values()

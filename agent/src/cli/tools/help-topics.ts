@@ -22,6 +22,7 @@ export const FOR_USERS = [
   ['du', 'Show the size of your home'],
   ['hand-in submit COURSE PATH', 'For students: hand in a file or folder'],
   ['hand-in list COURSE', "For teachers: show the students' work; collect copies it"],
+  ['take-over PATH', "For teachers: become the owner of a file in a course's common"],
   ['backup list [FOLDER]', 'List the backups, or your files in one'],
   ['backup restore PATH', 'Restore a file or a folder of your home'],
 ] as const
@@ -49,7 +50,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'report',
     'metrics',
   ],
-  'Users and their software': ['user', 'course', 'env', 'data', 'du', 'hand-in'],
+  'Users and their software': ['user', 'course', 'env', 'data', 'du', 'hand-in', 'take-over'],
   'Change what it runs': ['deploy', 'config', 'artifact', 'bundle', 'pause', 'unpause'],
   'Maintain nodes': [
     'upgrade',

@@ -1,0 +1,65 @@
+"""JupyterLab's side of the trash. extensions/labextensions has its menu entries."""
+
+import asyncio
+import json
+import os
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, TypeVar
+
+import cluster_trash
+from cluster_kernels import Contents
+from jupyter_core.paths import is_hidden
+from jupyter_server.auth.decorator import authorized
+from jupyter_server.base.handlers import APIHandler
+from tornado import web
+
+T = TypeVar("T")
+
+
+async def change(verb: str, work: Callable[[Path], T], contents: Any, path: str) -> T:
+    file = Path(contents._get_os_path(path.strip("/")))
+    if not os.path.lexists(file):
+        raise web.HTTPError(404, "%s does not exist", path)
+    if not path.strip("/") or (not contents.allow_hidden and is_hidden(file, contents.root_dir)):
+        raise web.HTTPError(400, "Cannot %s %s", verb, path)
+    try:
+        return await asyncio.to_thread(work, file)
+    except OSError as error:
+        status = 403 if isinstance(error, PermissionError) else 400
+        raise web.HTTPError(status, "Cannot %s %s: %s", verb, path, error.strerror) from error
+
+
+class ContentsWithTrash(Contents):
+    async def delete(self, path: str) -> None:
+        await change("delete", cluster_trash.delete, self, path)
+        # Jupyter creates the checkpoints' folder to look into it, which fails on a full disk.
+        with suppress(OSError, web.HTTPError):
+            if not cluster_trash.is_inside(Path(self._get_os_path(path))):
+                await self.checkpoints.delete_all_checkpoints(path)
+        self.emit(data={"action": "delete", "path": path.strip("/")})
+
+
+class TrashHandler(APIHandler):
+    auth_resource = "contents"
+
+    def answer(self, path: Path) -> None:
+        self.finish(json.dumps({"path": os.path.relpath(path, self.contents_manager.root_dir)}))
+
+    @web.authenticated
+    @authorized
+    def get(self) -> None:
+        """Gives the trash's path."""
+        self.answer(cluster_trash.link_in_home())
+
+    @web.authenticated
+    @authorized
+    async def post(self) -> None:
+        """Restores the file `path`, and gives its new path."""
+        path = self.get_query_argument("path", strip=False)
+        self.answer(await change("restore", cluster_trash.restore, self.contents_manager, path))
+
+
+def serve_trash(server: Any) -> None:
+    server.web_app.add_handlers(".*$", [(f"{server.base_url}api/cluster-trash", TrashHandler)])
