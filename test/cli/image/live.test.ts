@@ -84,16 +84,30 @@ test('wrong terms are refused before anything is signed or written', async () =>
 
 test('setup makes the cluster and its live stick in one run, and another stick later', async () => {
   const setup = `setup --name room --image HOME/release/n.img.zst -o HOME/stick --user ada ${WITH}`
-  const said = await done(`${setup} --method live --until 7:00 --user-password-file HOME/pw`)
+  const first = `${setup} --method live --until 7:00 --user-password-file HOME/pw`
+  await assert.rejects(done(first), /setup needs --keep/)
+  await assert.rejects(done(`${first} --keep sftp://me:secret@nas/room`), /no place to keep/)
+  assert.ok(!existsSync(at('stick')))
+  const said = await done(`${first} --keep nothing`)
+  assert.match(said, /Nothing is kept when the PCs restart/)
   assert.match(said, /cluster init --name room .*--live/)
   assert.match(said, /log in as ada/)
   assert.match(onStick('live.txt'), /^until 7:00\r$/m)
   assert.match(onStick('cluster.yml'), /ada: .*ssh-ed25519 AAAA.*sealed:/)
   assert.ok(!existsSync(at('.cluster-os/setup.json')))
-  await done(`${setup} --until 18:00 --force`)
+  await done(`${setup} --until 18:00 --keep nothing --force`)
   assert.match(onStick('live.txt'), /^until 18:00\r$/m)
   await assert.rejects(done(`${setup} --force`), /this is a live cluster/)
   await assert.rejects(done(`${setup} --name lab --method live`), /permanent cluster/)
+})
+
+test('with a place for the work, setup is not finished before a PC has backed up to it', async () => {
+  const setup = `setup --name room --image HOME/release/n.img.zst -o HOME/stick --user none ${WITH}`
+  await assert.rejects(done(`${setup} --keep sftp://me@nas/room`), /setup needs --keep-with/)
+  assert.match(await done(`${setup} --keep usb`), /Plug the disk COS-BACKUP into one PC/)
+  await assert.rejects(done(`setup ${WITH}`), /setup needs --node/)
+  await done(`setup --keep nothing ${WITH}`)
+  assert.ok(!existsSync(at('.cluster-os/setup.json')))
 })
 
 test("a live cluster's saved configuration is sealed again for another cluster", () => {

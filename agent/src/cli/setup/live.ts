@@ -4,9 +4,13 @@ import { LIVE } from '../../cluster/services/first-choices.ts'
 import { checkedUntil, refuseLive, refusePermanent } from '../image/live.ts'
 import type { Dialog } from './dialog.ts'
 import { askFirstUse, loginsOf } from './first-use.ts'
+import { askKeep, keepAdvice, keepSteps, NOTHING } from './keep.ts'
 import { KEYS_CREATED, type Target } from './keys.ts'
 import type { Step } from './steps.ts'
-import { askStick, stickSteps } from './stick.ts'
+import { askStick, STICK_WRITTEN, stickSteps } from './stick.ts'
+
+/** A flag that changes what the stick holds has it written again. */
+const ON_STICK = ['image', 'out', 'network', 'wifiSsid', 'until', 'user', 'timezone'] as const
 
 /** A cluster that exists keeps its kind. */
 export function checkMethod(method: string, { clusterId, services }: Target): string {
@@ -20,7 +24,9 @@ export async function byLiveStick(
   folder: string,
   dialog: Dialog,
 ): Promise<{ steps: Step[]; host?: string }> {
-  const { state } = dialog
+  const { flags, state } = dialog
+  const isWritten = state.done.includes(STICK_WRITTEN) && !ON_STICK.some((name) => flags[name])
+  if (isWritten || flags.node !== undefined) return keepSteps(target, dialog)
   await askStick(target, dialog)
   // Each stick starts the cluster from nothing.
   await askFirstUse({ ...target, clusterId: undefined }, [], dialog)
@@ -29,6 +35,7 @@ export async function byLiveStick(
     proposal: 'none',
     check: checkedUntil,
   })
+  await askKeep(dialog)
   state.done.length = state.done[0] === KEYS_CREATED ? 1 : 0
   const { user = 'none', timezone = 'keep' } = state.answers
   const config = join(folder, 'cluster.yml')
@@ -49,15 +56,25 @@ export async function byLiveStick(
   return { steps: [prepare, ...stickSteps(target, folder, dialog, ['--live', '--config', config])] }
 }
 
-export function finishLive({ words }: Target, dialog: Dialog): void {
-  const { user = 'none' } = dialog.state.answers
-  const via = ['--via root@ADDRESS', ...words].join(' ')
-  dialog.state.remove()
+/** Returns false while the work is not kept yet. `host`: the PC through which that was set up. */
+export function finishLive({ words }: Target, host: string | undefined, dialog: Dialog): boolean {
+  const { user = 'none', keep = NOTHING } = dialog.state.answers
+  const logIn = `Open the address that a screen shows${user === 'none' ? '' : `, and log in as ${user}`}.`
+  const later = ['cluster-os backup setup TARGET --via root@ADDRESS', ...words].join(' ')
+  const isFinished = host !== undefined || keep === NOTHING
+  if (isFinished) dialog.state.remove()
+  if (host !== undefined) {
+    dialog.say('', `The work is backed up every 20 minutes, and before the end. ${logIn}`)
+    return true
+  }
   dialog.say(
     '',
     'The live stick is written. Next:',
     '  1. Start each PC from it, the one with most memory first. Pull it when the screen says so.',
-    `  2. Open the address that a screen shows${user === 'none' ? '' : `, and log in as ${user}`}.`,
-    `  3. To keep the work after the PCs restart: cluster-os backup setup TARGET ${via}`,
+    `  2. ${isFinished ? logIn : keepAdvice(keep)}`,
+    isFinished
+      ? `Nothing is kept when the PCs restart. To change that: ${later}`
+      : 'Until then, nothing is kept. If setup has ended, run it again: cluster-os setup',
   )
+  return isFinished
 }

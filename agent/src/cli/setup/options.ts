@@ -13,8 +13,10 @@ export const SETUP_OPTIONS: readonly Option[] = [
   ['--network <kind>', 'stick: wired or wifi (wired)'],
   ['--wifi-ssid <name>', 'stick: the wireless network that machines join'],
   ['--wifi-password-file <file>', 'stick: file with the password of that network'],
-  ['--node <address>', 'stick: one installed machine, to finish the setup'],
+  ['--node <address>', 'stick, live: one running machine, to finish the setup'],
   ['--until <time>', 'live: when all PCs restart, such as 18:00; or none'],
+  ['--keep <place>', 'live: where the work is kept: usb, an SFTP or S3 target, or nothing'],
+  ['--keep-with <file>', 'live: the private SSH key or the S3 credentials for that server'],
   ['--user <name>', 'the first user, or none'],
   ['--user-password-file <file>', "file with that user's password"],
   ['--ssh-key <file>', 'public SSH key of that user, and of root after a stick; or none'],
@@ -38,6 +40,8 @@ type Answered =
   | 'wifiSsid'
   | 'node'
   | 'until'
+  | 'keep'
+  | 'keepWith'
   | 'user'
   | 'sshKey'
   | 'timezone'

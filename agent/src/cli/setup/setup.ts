@@ -60,23 +60,35 @@ export async function setupCommand(
     })
     if (code !== 0) dialog.say('', 'The setup is not finished. To continue: cluster-os setup')
     else if (flags.check === true) dialog.say('', 'No step was run: this was a check.')
-    else if (method === 'live') finishLive(target, dialog)
-    else if (plan.host === undefined) dialog.say(...AFTER_STICK)
+    else if (method === 'live') {
+      // On a terminal, it goes on with the question for a running PC.
+      if (!finishLive(target, plan.host, dialog) && context.ask !== undefined) {
+        return setupCommand(withoutAnswers(flags), context, runCli)
+      }
+    } else if (plan.host === undefined) dialog.say(...AFTER_STICK)
     else finish(target, plan.host, dialog)
     return code
   })
 }
 
+const withoutAnswers = ({ verbosity, passwordFile, acceptHostKeys }: SetupFlags): SetupFlags => ({
+  verbosity,
+  ...(passwordFile && { passwordFile }),
+  ...(acceptHostKeys && { acceptHostKeys }),
+})
+
 /** Some flags also answer an earlier question. */
 function withImplied(flags: SetupFlags, saved: string | undefined): SetupFlags {
   const stickFlag = STICK_FLAGS.find((name) => flags[name] !== undefined)
   const ofStick =
-    flags.until === undefined ? stickFlag && (saved === 'live' ? saved : 'stick') : 'live'
+    (flags.until ?? flags.keep) === undefined
+      ? stickFlag && (saved === 'live' ? saved : 'stick')
+      : 'live'
   const method = flags.method ?? (flags.hosts === undefined ? ofStick : 'ssh')
   const strays: Record<string, readonly (keyof SetupFlags)[]> = {
-    ssh: [...STICK_FLAGS, 'until'],
-    stick: ['hosts', 'until'],
-    live: ['hosts', 'node'],
+    ssh: [...STICK_FLAGS, 'until', 'keep', 'keepWith'],
+    stick: ['hosts', 'until', 'keep', 'keepWith'],
+    live: ['hosts'],
   }
   const stray = strays[method ?? '']?.find((name) => flags[name] !== undefined)
   if (stray)
