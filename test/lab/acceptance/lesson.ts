@@ -130,7 +130,7 @@ export function lessonTests(test: Suite, lab: ServicesLab, password: string): vo
     await lab.as('student.1', `cat ${COURSE}/handouts/week1/job.sh; touch ${COURSE}/common/ours`)
     assert.equal(
       await lab.as('student.2', `stat -c %G ${COURSE}/common/ours`, lab.nodes[2]),
-      'class',
+      'class-teachers',
     )
     for (const [user, script] of [
       ['student.1', `touch ${COURSE}/handouts/forged`],
@@ -146,7 +146,8 @@ export function lessonTests(test: Suite, lab: ServicesLab, password: string): vo
     inBrowser(async (browser) => {
       const page = await logIn(browser, lab.hubUrl, 'student.0', password)
       await doExercise(lab, page)
-      await lab.as('student.1', `echo ours >>${COURSE}/common/notes`)
+      const changed = await lab.tryAs('student.1', `cd ${COURSE}/common; cat notes && echo >>notes`)
+      assert.match(changed.stdout + changed.stderr, /mine[^]*Permission denied/)
       await page.goto(`/user/student.0/vscode/?folder=${HOME}/week1`)
       await page.locator('.explorer-item', { hasText: 'exercise.sh' }).waitFor()
       await readClusterPage(lab, page)

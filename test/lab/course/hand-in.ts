@@ -22,10 +22,13 @@ export function handInTests(test: Suite, lab: CourseLab): void {
   })
 
   test('hand-in: collect marks backdated work as late, and copies only own plain files', async () => {
-    await lab.as('ada', `echo secret >key; echo note >${PHYSICS}/common/note`)
+    await lab.as(
+      'ada',
+      `echo secret >key; cd ${PHYSICS}/common; mkdir -m 777 open; date >open/note`,
+    )
     await lab.as(
       'lynn',
-      `${HAND_IN}; cd ${PHYSICS}/hand-in/lynn/week1; mv ${PHYSICS}/common/note .
+      `${HAND_IN}; cd ${PHYSICS}/hand-in/lynn/week1; mv ${PHYSICS}/common/open/note .
       ln -s ~ada/key key; mkfifo pipe; truncate -s 1G huge; install -m 600 a private`,
     )
     await lab.as('otto', HAND_IN)

@@ -7,6 +7,7 @@ import { copiedScriptTests } from '../acceptance/copied-scripts.ts'
 import { crowdTests } from '../acceptance/crowd.ts'
 import { dailyWorkTests } from '../acceptance/daily-work.ts'
 import { dataSetTests } from '../acceptance/data-sets.ts'
+import { deletingTests } from '../acceptance/deleting.ts'
 import { healthTests } from '../acceptance/health.ts'
 import { podHomeTests } from '../acceptance/homes.ts'
 import { hubProxyTests } from '../acceptance/hub-settings.ts'
@@ -40,6 +41,7 @@ projectTests(test, lab)
 restorePageTests(test, lab)
 notebookTests(test, lab)
 classroomTests(test, lab)
+deletingTests(test, lab)
 assignmentTests(test, lab)
 hubProxyTests(test, lab)
 healthTests(test, lab)
