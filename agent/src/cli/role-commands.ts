@@ -24,6 +24,8 @@ interface Bundled {
     flags: object,
     context: CommandContext,
   ) => Promise<(document: string) => string>
+  /** Lines for `upgrade` and its `--check`, before any node has changed. */
+  readonly upgradeNotes?: (flags: object, context: CommandContext) => Promise<string>
 }
 
 /** Help and completion must not hang with the agent. */

@@ -21,8 +21,9 @@ import {
 import { awaitNodes, refuseUnfit } from './data-nodes.ts'
 import { DATA_SET, shownName, storedName, useLine } from './kinds.ts'
 import { type Before, CHANGES, type EnvFlags, operate, usage, withNewest } from './operate.ts'
-import { isOrdinaryUser, ownEnvCommand } from './own-env.ts'
+import { isOrdinaryUser, ownEnvCommand, shareCommand } from './own-env.ts'
 import { checkOutput, packFolder } from './packed.ts'
+import { SHARING } from './sharing.ts'
 import { type Entry, environmentsIn } from './state.ts'
 
 interface DataFlags extends EnvFlags {
@@ -40,8 +41,10 @@ export async function command(
   waitLimitMs(flags)
   // Paths and constraints have USER.NAME.
   const given = act === 'add' ? typed : typed?.replace(/^([^/]+)\.([^/.]+)$/, '$1/$2')
-  checkWords(act, given, source)
+  checkWords(act, given, SHARING.includes(act) ? undefined : source)
   const [name, folder] = [storedName(given ?? ''), resolve(source ?? '')]
+  if (SHARING.includes(act))
+    return shareCommand({ kind: DATA_SET, act, name }, source, flags, context)
   if (act === 'build') return build(name, folder, flags, context)
   if (await isOrdinaryUser(flags, context)) {
     if (flags.group !== undefined) throw usage('only the operator chooses nodes', 'omit --group')

@@ -25,12 +25,15 @@ import {
   usage,
   withNewest,
 } from './operate.ts'
-import { isOrdinaryUser, ownEnvCommand, siteVariables } from './own-env.ts'
+import { isOrdinaryUser, ownEnvCommand, shareCommand, siteVariables } from './own-env.ts'
 import { buildPacked, checkOutput } from './packed.ts'
 import { type ExportRequest, readProject } from './project.ts'
 import { needsExport, sourceOf } from './project-files.ts'
 import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
+import { SHARING } from './sharing.ts'
 import { type Entry, textOf } from './state.ts'
+
+export { upgradeNotes } from './sharing.ts'
 
 /** `role.NAME` replaces the environment that a role would have the nodes build. */
 const NAME = /^(?:role\.)?[a-z][a-z0-9_-]{0,31}$/
@@ -51,6 +54,9 @@ export async function command(
   }
   if (name !== undefined && !NAME.test(name) && (act === 'build' || !OWN_NAME.test(name))) {
     throw usage(`"${name}" is not a valid environment name`, 'lowercase letters, digits, - and _')
+  }
+  if (SHARING.includes(act)) {
+    return shareCommand({ kind: ENVIRONMENT, act, name: name ?? '' }, file, flags, context)
   }
   if (file !== undefined && fileKind(file) !== 'file' && fileKind(file) !== 'folder') {
     throw usage(`${file} is not a file or a folder`, example)

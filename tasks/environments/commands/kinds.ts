@@ -21,6 +21,6 @@ export const shownName = (stored: string): string => stored.replace(OF_DATA, '')
 export function useLine(stored: string): string {
   const flat = shownName(stored).replace('/', '.')
   return kindOf(stored) === DATA_SET
-    ? `every user can read it at ${DATA_FOLDER}/${flat}; for jobs: --constraint=data_${flat}`
+    ? `${stored.includes('/') ? '' : 'every user can '}read it at ${DATA_FOLDER}/${flat}; for jobs: --constraint=data_${flat}`
     : `use it: module load ${stored}, and for jobs: --constraint=env_${flat}`
 }

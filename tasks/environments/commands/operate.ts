@@ -36,11 +36,12 @@ export interface EnvFlags extends ConfigFlags {
   readonly environment?: string
   readonly rebuild?: boolean
   readonly lock?: boolean
+  readonly public?: boolean
   readonly out?: string
   readonly id?: string
 }
 
-export const CHANGES = ['add', 'remove', 'rollback']
+export const CHANGES = ['add', 'remove', 'rollback', 'share', 'unshare']
 /** Each version is a mount on every node, and about 150 bytes of the configuration. */
 const MAX_ENVIRONMENTS = 256
 /** Nodes that write no reports can publish the state of so many. */

@@ -15,9 +15,10 @@ import {
 } from '../../../agent/src/cli/service-api.ts'
 import { type Kind, shownName, useLine } from './kinds.ts'
 import type { EnvFlags } from './operate.ts'
-import { listEnvironments, showEnvironment, usageLine } from './show.ts'
+import { checkSharing } from './sharing.ts'
+import { accessLine, listEnvironments, showEnvironment, usageLine } from './show.ts'
 import { entriesByName, type Fields, fieldsOf, fromStick, textOf } from './state.ts'
-import { entriesOf, ownerOf, ownIn, type View } from './view.ts'
+import { accessOf, entriesOf, ownerOf, ownIn, type View } from './view.ts'
 
 const SOCKET = '/run/cluster-os-environments/user.sock'
 const FORMAT = 1
@@ -41,6 +42,7 @@ interface Answer {
   readonly is_build?: boolean
   readonly done?: string
   readonly versions?: readonly string[]
+  readonly record?: unknown
   readonly view?: {
     /** Empty for an account that is not a user of the cluster. */
     readonly user: string
@@ -125,7 +127,31 @@ export async function ownEnvCommand(
   })
   const { done = name, versions: [version] = [] } = answer
   if (version === undefined) context.write(`${shownName(done)} is removed\n`)
-  else context.write(`${shownName(done)}/${version} is in use\n${useLine(done)}\n`)
+  else {
+    const access = escapeLine(accessLine(done, accessOf(answer.record)))
+    context.write(`${shownName(done)}/${version} is in use\n${useLine(done)}\n${access}\n`)
+  }
+  return 0
+}
+
+/** For the owner, and for root on a node. */
+export async function shareCommand(
+  { kind, act, name }: Pick<OwnCommand, 'kind' | 'act' | 'name'>,
+  group: string | undefined,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<number> {
+  checkSharing(kind.command, act, group, flags)
+  if (fileKind(SOCKET) === undefined || (await currentContact()) !== undefined) {
+    throw new ClusterError('USAGE', `${kind.command} ${act} works on a node`, {
+      hint: 'run it there, as the owner or as root',
+    })
+  }
+  const limitMs = waitLimitMs(flags)
+  const timeout = Number.isFinite(limitMs) ? limitMs / 1000 : undefined
+  const request = { ask: act, name, group, public: flags.public, timeout_s: timeout }
+  const { done = name, record } = await ask(request, context)
+  context.write(`${escapeLine(accessLine(done, accessOf(record)))}\n`)
   return 0
 }
 
@@ -154,7 +180,7 @@ async function look(
   }
   const own = new Map([...view.own].filter(([each]) => ownerOf(each) === answer.user))
   const configured = new Map([...view.configured].filter(([each]) => !each.startsWith('role.')))
-  listEnvironments({ ...view, configured, own }, kind, flags.json === true, context)
+  listEnvironments({ ...view, configured }, kind, flags.json === true, context)
   if (flags.json !== true && answer.user !== '') context.write(`${usageLine(own, answer.limit)}\n`)
   return 0
 }

@@ -15,7 +15,7 @@ import {
 } from '../../../agent/src/cli/service-api.ts'
 import { DATA_SET, type Kind, kindOf, shownName, useLine } from './kinds.ts'
 import { isInstalled, type NodeState, type VersionState, versionStates } from './state.ts'
-import { entriesOf, type View } from './view.ts'
+import { type Access, entriesOf, type View } from './view.ts'
 
 const WORDS: Readonly<Record<string, string>> = {
   mounted: 'mounted read-only',
@@ -33,6 +33,13 @@ export function usageLine(own: View['own'], limit: { count: number; gib: number 
   const hasData = [...own.keys()].some((name) => kindOf(name) === DATA_SET)
   const what = hasData ? 'environments and data sets' : 'environments'
   return `your own: ${own.size} of ${limit.count} ${what}, ${sizeText(used)} of ${limit.gib} GiB`
+}
+
+export function accessLine(stored: string, access: Access): string {
+  const name = shownName(stored)
+  if (access.public) return `${name} is shared with everybody`
+  if (access.groups.length > 0) return `${name} is shared with ${access.groups.join(', ')}`
+  return `${name} is private; to share it: cluster-os ${kindOf(stored).command} share ${name} GROUP`
 }
 
 /** USAGE where there is no such environment. */
@@ -54,7 +61,11 @@ export function listEnvironments(
   const names = [...[...view.configured.keys()].toSorted(), ...[...view.own.keys()].toSorted()]
   const all = names
     .filter((name) => kindOf(name) === kind)
-    .map((name) => ({ name: shownName(name), versions: versionsOf(view, name) }))
+    .map((name) => ({
+      name: shownName(name),
+      versions: versionsOf(view, name),
+      ...view.own.get(name)?.access,
+    }))
   if (isJson) return write(`${escapeJson(JSON.stringify(all, null, 2))}\n`)
   if (all.length === 0) {
     return write(`no ${kind.noun}s; add one: cluster-os ${kind.command} add NAME ${kind.source}\n`)
@@ -73,6 +84,10 @@ export function listEnvironments(
     ...(kind === DATA_SET ? ['SIZE', 'GROUP'] : []),
   ]
   write(`${table([head, ...rows.map((row) => row.slice(0, head.length))])}\n`)
+  for (const [name, { access }] of view.own) {
+    const isShared = kindOf(name) === kind && (access.public || access.groups.length > 0)
+    if (isShared) write(`note: ${escapeLine(accessLine(name, access))}\n`)
+  }
 }
 
 function reasonOf({ node, state, error, neededCpuLevel }: NodeState): {
@@ -94,7 +109,9 @@ export function showEnvironment(
 ): void {
   const [name, versions] = [shownName(stored), versionsOf(view, stored)]
   if (lock === true) return write(lockOf(name, versions))
-  if (json === true) return write(`${escapeJson(JSON.stringify({ name, versions }, null, 2))}\n`)
+  const { access } = view.own.get(stored) ?? {}
+  if (json === true)
+    return write(`${escapeJson(JSON.stringify({ name, versions, ...access }, null, 2))}\n`)
   const lines = versions.flatMap((each) => [
     `${name}/${each.version}: ${each.state}, on ${countOf(each)} nodes`,
     `  ${each.prefix}${each.bytes === undefined ? '' : `, ${sizeText(each.bytes)}`}`,
@@ -102,6 +119,7 @@ export function showEnvironment(
     ...(each.note === undefined ? [] : [`  note: ${each.note}`]),
   ])
   if (versions.some(({ state }) => state === 'in use')) lines.push(useLine(stored))
+  if (access !== undefined) lines.push(accessLine(stored, access))
   write(lines.map((line) => `${escapeLine(line)}\n`).join(''))
 }
 

@@ -28,6 +28,18 @@ export interface Own {
   /** Distinguishes this one from an earlier or later one of the same name. */
   readonly created: number
   readonly versions: readonly Entry[]
+  readonly access: Access
+}
+
+/** Who can read it, beside its owner. */
+export interface Access {
+  readonly public: boolean
+  readonly groups: readonly string[]
+}
+
+export function accessOf(record: unknown): Access {
+  const fields = fieldsOf(record)
+  return { public: fields['public'] === true, groups: Object.keys(fieldsOf(fields['groups'])) }
 }
 
 export interface View {
@@ -54,7 +66,7 @@ export function ownIn(records: unknown): Map<string, Own> {
     const { created, versions } = fieldsOf(record)
     const isWhole = typeof created === 'number' && Array.isArray(versions) && versions.length > 0
     return isWhole && /^[\w.-]+\/[\w-]+$/.test(name) && versions.every(isEntry)
-      ? [[name, { created, versions }] as const]
+      ? [[name, { created, versions, access: accessOf(record) }] as const]
       : []
   })
   return new Map(all)

@@ -1,4 +1,4 @@
-"""Reads a folder as a data set: links are followed, and everybody may read the result."""
+"""Reads a folder as a data set: links are followed, and all its readers may read every file."""
 
 import json
 import os
@@ -57,7 +57,7 @@ def survey(top: Path, max_bytes: int = MAX_BYTES) -> list[Item]:
             path = os.path.join(folder, name)
             about = checked_stat(top, path)
             if name == ".ssh":
-                raise Failure(f"every user can read a data set, and this folder has {path}")
+                raise Failure(f"a data set is copied to every node, and this folder has {path}")
             if stat.S_ISDIR(about.st_mode):
                 items.append(Item(path, 0, stat.S_IFDIR | 0o755))
                 pending.append((path, (*parents, real)))

@@ -21,7 +21,7 @@ from cluster_os.progress import size_text
 from cluster_os.system import Failure, Refusal
 from cluster_os.wire import uid_of
 
-from . import agent, own, stick
+from . import agent, own, sharing, stick
 from .build_limits import has_expired
 from .cluster import Cluster, Peer
 from .common import ANY_PLATFORM, PLATFORM, RUN, STATE, VERSION
@@ -133,22 +133,27 @@ class Handler:
             ask = request["ask"] if request["format"] == FORMAT else None
         except (ValueError, KeyError, TypeError, RecursionError):
             ask = None
-        if ask not in ("view", "add", "rollback", "remove"):
+        if ask not in ("view", "add", "rollback", "remove", "share", "unshare"):
             raise Refusal("the request is not understood", "use the cluster-os of this node")
         if ask == "view":
             return self._view()
         with tempfile.TemporaryFile(dir=STATE) as recipe:
             # It is read before any refusal, as the client is still writing.
             digest = self._read_recipe(recipe) if ask == "add" else ""
-            user = self._user()
-            name = own_name(user.pw_name, request.get("name"))
+            asked = str(request.get("name"))
+            if self._uid == 0 and ask in ("share", "unshare"):
+                if "/" not in asked:
+                    raise Refusal("the operator's are for everybody", "name a user's as USER/NAME")
+                name = own_name(own.owner_of(asked), asked)
+            else:
+                name = own_name(self._user().pw_name, asked)
             with self._lock():
                 if ask == "add":
-                    record = self._add(user, name, request, recipe, digest)
+                    record = self._add(self._user(), name, request, recipe, digest)
                 else:
-                    record = self._change(name, ask)
+                    record = self._change(name, ask, request)
         self._await_nodes(name, record, request.get("timeout_s"))
-        self.send(done=name, versions=[each["version"] for each in record["versions"]])
+        self.send(done=name, versions=[e["version"] for e in record["versions"]], record=record)
 
     def _user(self) -> pwd.struct_passwd:
         try:
@@ -200,13 +205,14 @@ class Handler:
         except Refusal:
             user = ""
         limit = cluster.limits.of(user)
+        records, reports = sharing.visible(user, records, self._reports.by_name())
         view = {
             "user": user,
             "limit": {"count": limit.count, "gib": limit.gib},
             "environments": cluster.configured,
             "own": records,
             "nodes": [{"name": node.name, "values": node.values} for node in nodes],
-            "reports": self._reports.by_name(),
+            "reports": reports,
             "variables": build_variables(cluster.variables, {}) if user else {},
         }
         self.send(view=view)
@@ -255,11 +261,13 @@ class Handler:
             if entry["bytes"] > (room := room_for(name, kept, records, limit)):
                 raise too_large(name, room, limit)
             stored[name] = own.changed_record(stored.get(name), [entry, *kept])
-            stored[name]["uid"] = user.pw_uid
+            stored[name].update({"uid": user.pw_uid, "was_public": False})
+            # An earlier one of this name may have been shared.
+            stored[name] = stored[name] if now else sharing.private(stored[name])
         print(f"{user.pw_name} added {name}/{entry['version']}", flush=True)
         return stored[name]
 
-    def _change(self, name: str, ask: str) -> Record:
+    def _change(self, name: str, ask: str, request: dict[str, Any]) -> Record:
         cluster, _, _ = self._read_state()
         last = name.partition("/")[2]
         with own.stored_records() as stored:
@@ -273,8 +281,15 @@ class Handler:
             if ask == "rollback" and len(versions) < 2:
                 hint = f"to remove it: {command_for(name)} remove {last}"
                 raise Refusal(f"{name} has no earlier version", hint)
-            stored[name] = own.changed_record(stored[name], versions[::-1] * (ask == "rollback"))
-        print(f"{own.owner_of(name)} asked to {ask} {name}", flush=True)
+            record = stored[name]
+            if ask == "share":
+                record = sharing.shared(record, request.get("group"), request.get("public") is True)
+            elif ask == "unshare":
+                record = sharing.private(record)
+            else:
+                versions = versions[::-1] * (ask == "rollback")
+            stored[name] = own.changed_record(record, versions)
+        print(f"uid {self._uid} asked to {ask} {name}", flush=True)
         return stored[name]
 
     def _await_nodes(self, name: str, record: Record, timeout_s: object) -> None:

@@ -66,7 +66,9 @@ def method_of(key: str) -> str | None:
 
 def install(key: str, image: Path) -> None:
     prefix = ENVS / key
-    prefix.mkdir(parents=True, exist_ok=True)
+    # sharing.py opens a user's to its readers.
+    prefix.parent.mkdir(0o700 if key.startswith(OF_USER) else 0o755, parents=True, exist_ok=True)
+    prefix.mkdir(exist_ok=True)
     mount = ["mount", "-t", "squashfs", "-o", "ro,loop,nodev,nosuid", str(image), str(prefix)]
     mounted = subprocess.run(mount, capture_output=True, text=True, check=False)
     if mounted.returncode != 0:

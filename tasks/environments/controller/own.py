@@ -38,9 +38,12 @@ class Entry(TypedDict):
 
 
 class Owned(TypedDict, total=False):
-    """Earlier releases did not record the owner's uid."""
+    """Earlier releases did not record the owner's uid, or who may read it: sharing.py."""
 
     uid: int
+    groups: dict[str, int]
+    public: bool
+    was_public: bool
 
 
 class Record(Owned):

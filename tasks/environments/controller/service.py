@@ -13,7 +13,7 @@ from cluster_os.controller import Controller
 from cluster_os.system import ACCOUNTS, Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
-from . import agent, cpu, cuda, data_sets, install, own, report, stick
+from . import agent, cpu, cuda, data_sets, earlier_jobs, install, own, report, sharing, stick
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
@@ -58,6 +58,7 @@ class Service(Controller):
         self.driver = cuda.Driver()
         self.old_versions = OldVersions()
         self.fit = Fit()
+        self.earlier_jobs = earlier_jobs.EarlierJobs()
         self.in_use: set[str] | None = None
         # What the last step saw and when, if it left nothing to do.
         self.converged: tuple[object, float] | None = None
@@ -105,6 +106,9 @@ class Service(Controller):
         write_file(cuda.OF_CLUSTER, cuda.oldest(drivers), 0o644)
         write_file(cpu.OF_CLUSTER, cpu.ARCHSPECS.get(lowest, "") + "\n", 0o644)
         self.collect_build(cluster)
+        is_changing = self.earlier_jobs.update(cluster, records)
+        # Before a new version is mounted in a folder, and again for new folders.
+        sharing.apply(records, self.earlier_jobs.uids)
         statuses = {
             version.key: self.converge(cluster, version, is_newest=version is versions[0])
             for versions in cluster.environments.values()
@@ -114,6 +118,7 @@ class Service(Controller):
             self.offer(cluster, statuses)
         except OSError as error:
             cluster.mistakes.append(f"the modules cannot be written: {error.strerror}")
+        cluster.mistakes += sharing.apply(records, self.earlier_jobs.uids)
         self.problem = first_problem(cluster, statuses, self.defaults)
         of_roles = self.of_roles(cluster, statuses)
         write_file(RUN / "roles.json", json.dumps(of_roles), 0o644)
@@ -129,7 +134,7 @@ class Service(Controller):
         is_open = self.is_own_open(cluster, statuses, records)
         # Time alone ends these, or a process that exits.
         has_failed = any(each.state == "failed" and not each.final for each in statuses.values())
-        is_timed = has_failed or any(self.is_due(cluster, key) for key in self.dropped)
+        is_timed = has_failed or is_changing or any(self.is_due(cluster, k) for k in self.dropped)
         is_converged = not (is_busy or is_open or is_timed or cluster.mistakes)
         self.converged = (seen, time.monotonic() + CHECK_S) if is_converged else None
         return is_busy or (is_open and time.monotonic() - self.own_seen[1] < ATTENTIVE_S)
@@ -339,6 +344,7 @@ class Service(Controller):
         warnings += self.old_versions.warnings(cluster.artifacts, dropped)
         return {
             **values,
+            earlier_jobs.KEY: self.earlier_jobs.since,
             **({"report": self.reports.own} if self.reports.own else {}),
             **({"cpu_level": self.fit.level} if self.fit.level else {}),
             **({"cuda": driver} if (driver := self.driver.version()) else {}),

@@ -30,7 +30,7 @@ def test_links_are_followed_and_everybody_may_read(top):
         (lambda top: (top / "x").symlink_to("none"), "a link to nothing"),
         (lambda top: (top / "sub/x").symlink_to(".."), "a folder that contains it"),
         (lambda top: os.mkfifo(top / "x"), "neither a file nor a folder"),
-        (lambda top: (top / ".ssh").mkdir(), "every user can read"),
+        (lambda top: (top / ".ssh").mkdir(), "copied to every node"),
         (lambda top: (top / "sub/model").unlink(), "has no files"),
         (lambda top: (top / "x").write_bytes(bytes(100)), "has more than"),
     ],

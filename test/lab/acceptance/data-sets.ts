@@ -74,6 +74,7 @@ export function dataVersionTests(test: Suite, lab: ServicesLab): void {
   test('data: a user adds their own, within their limit and their rights', async () => {
     const added = `${write('mine')}; cluster-os data add words set 2>&1`
     assert.match(await lab.as('demo', added, lab.nodes[1]), /^demo\/words\/\w+ is in use$/m)
+    await lab.as('demo', 'cluster-os data share words --public')
     assert.equal(await readInJob(lab, 'demo.words', 3), 'mine\nmine\nmine')
     assert.match(await lab.as('demo', added), /the folder is unchanged/)
     const refusal = async (script: string): Promise<string> =>

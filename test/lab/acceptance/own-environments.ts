@@ -55,7 +55,8 @@ print(subprocess.check_output(command, text=True, stderr=subprocess.DEVNULL).str
     },
   )
 
-  test('another user can load an own environment, but neither change nor remove it; its user can', async () => {
+  test('another user can load a shared environment, but neither change nor remove it; its user can', async () => {
+    await lab.as('demo', 'cluster-os env share mine --public')
     const shown = await lab.as('demo', 'cluster-os env show mine --json')
     await lab.as('other', `echo '${FILE}' >theirs.yml`)
     for (const words of ['remove demo/mine', 'rollback demo/mine', 'add demo/mine theirs.yml']) {
@@ -69,7 +70,7 @@ print(subprocess.check_output(command, text=True, stderr=subprocess.DEVNULL).str
     const { stdout, stderr } = await lab.tryAs('other', write)
     assert.match(stdout, new RegExp(PRINTED))
     assert.match(stderr, /Read-only file system/)
-    assert.doesNotMatch(await lab.as('other', 'rm theirs.yml; cluster-os env list'), /mine/)
+    assert.match(await lab.as('other', 'rm theirs.yml; cluster-os env list'), /^demo\/mine /m)
     assert.equal(await lab.as('demo', 'cluster-os env show mine --json'), shown)
     await lab.as('demo', 'cluster-os env remove mine; rm mine.yml')
     for (const node of lab.nodes) {

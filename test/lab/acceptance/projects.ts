@@ -39,7 +39,7 @@ const written = (folder: string, files: Readonly<Record<string, string>>): strin
 /** Returns the version of humanize, which the project imports from the node's own disk. */
 async function importOnNode3(lab: ServicesLab, module: string): Promise<string> {
   const code = 'import course; print(course.humanize.__version__, course.__file__)'
-  const printed = await lab.as('other', `module load ${module}; python -c '${code}'`, lab.nodes[2])
+  const printed = await lab.as('demo', `module load ${module}; python -c '${code}'`, lab.nodes[2])
   assert.match(printed, /^\S+ \/opt\/cluster-os\/envs\//)
   return printed.split(' ')[0] ?? ''
 }

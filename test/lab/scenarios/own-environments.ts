@@ -38,7 +38,11 @@ const add = (name: string, specs: string): string =>
   cluster-os env add ${name} env.yml`
 
 const greeting = (name: string, node: TestNode): Promise<string> =>
-  as('nobody -s /bin/bash', `module load ${name} && greet`, node)
+  as(
+    /^(demo|other)\//.exec(name)?.[1] ?? 'nobody -s /bin/bash',
+    `module load ${name} && greet`,
+    node,
+  )
 
 async function untilOffered(name: string, isOffered: boolean, on = cluster.up): Promise<void> {
   const script = `test ${isOffered ? '' : '!'} -e /opt/cluster-os/modules/${name}/.modulerc.lua`
@@ -85,6 +89,7 @@ test('a build runs as its user, ends with their command, and packs no file of ro
   assert.equal(await node.read(`cat ${prefix}/builder`), 'other')
   assert.match((await tryAs('other', `cat ${prefix}/link`)).stderr, /Permission denied/)
   assert.equal((await node.sh(`grep -r ${SECRET} ${prefix}`)).exitCode, 1)
+  await as('other', 'cluster-os env share prying --public')
   await as('demo', 'module show other/prying && module spider && test ! -e activated')
   await as('demo', 'module load other/prying && test -e activated')
   const interrupted = `${add('slow', 'slow')} & until test -e /tmp/slow-began; do sleep 0.2; done
