@@ -1,9 +1,6 @@
 #!/bin/bash
 #SBATCH --nodes=2 --ntasks-per-node=1 --cpus-per-task=1 --mem=3G --constraint=env_ray
 module load ray
-# Without a token, every user of the cluster could run code as you.
-RAY_AUTH_TOKEN=$(mcookie)
-export RAY_AUTH_MODE=token RAY_AUTH_TOKEN
 
 # Jobs that share a node each need their own ports.
 port=$((10000 + SLURM_JOB_ID % 50 * 200))

@@ -15,3 +15,6 @@
 
     - import_tasks: main.yml
       when: packages_missing.stdout == '' or not ansible_check_mode
+
+    - import_tasks: logins.yml
+      when: not users_by_hand

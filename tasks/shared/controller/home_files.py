@@ -12,6 +12,12 @@ from cluster_os.system import Failure, read_text, run
 from .system import MOUNT
 
 SKELETON = Path("/etc/skel")
+# The role users makes them again at the next login.
+TOOL_KEYS = [
+    Path(".ray/auth_token"),
+    Path(".config/dask/cluster-os.pem"),
+    Path(".config/dask/00-cluster-os.yaml"),
+]
 STAGING = ".cluster-os-move"
 
 
@@ -26,8 +32,17 @@ def is_same(one: Path, other: Path) -> bool:
     return one.is_file() and other.is_file() and filecmp.cmp(one, other, shallow=False)
 
 
+def is_made_at_login(path: Path, name: Path) -> bool:
+    if name in TOOL_KEYS:
+        return True
+    is_above = any(name in each.parents for each in TOOL_KEYS)
+    if not is_above or path.is_symlink() or not path.is_dir():
+        return False
+    return all(is_made_at_login(each, name / each.name) for each in path.iterdir())
+
+
 def is_skeleton(path: Path, name: Path) -> bool:
-    return is_same(path, SKELETON / name)
+    return is_same(path, SKELETON / name) or is_made_at_login(path, name)
 
 
 def has_changed(path: Path, since_ns: int) -> bool:

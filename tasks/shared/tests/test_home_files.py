@@ -1,6 +1,6 @@
 from pathlib import Path
 
-from ..controller.home_files import place, stage
+from ..controller.home_files import TOOL_KEYS, entries, place, stage
 
 
 def test_homes_merge_by_top_level_entries_and_keep_every_file_and_key(tmp_path: Path) -> None:
@@ -29,3 +29,12 @@ def test_homes_merge_by_top_level_entries_and_keep_every_file_and_key(tmp_path: 
         "same/file": "same",
         "work/notes": "a",
     }
+
+
+def test_the_keys_that_a_login_makes_are_no_reason_to_copy_a_home(tmp_path):
+    for name in TOOL_KEYS:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+    assert entries(tmp_path, 0) == []
+    (tmp_path / ".config/own").touch()
+    assert entries(tmp_path, 0) == [tmp_path / ".config"]
