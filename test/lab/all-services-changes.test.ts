@@ -6,6 +6,7 @@ import { broughtTests } from './acceptance/brought.ts'
 import { hubSettingTests } from './acceptance/hub-settings.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { lostNodeTests } from './acceptance/lost-node.ts'
+import { toolKeyTests } from './acceptance/tool-keys.ts'
 import { workflowTests } from './acceptance/workflows.ts'
 import { assertNothingPending } from './costs.ts'
 
@@ -20,6 +21,8 @@ broughtTests(test, lab)
 hubSettingTests(test, lab)
 
 workflowTests(test, lab)
+
+toolKeyTests(test, lab)
 
 accountingFaultTests(test, lab)
 

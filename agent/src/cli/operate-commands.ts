@@ -158,5 +158,6 @@ async function upgrade(
       hint: 'an upgrade of Cluster-OS forces nothing, and stops with Ctrl-C',
     })
   }
-  return (await import('./operate/upgrade.ts')).upgradeCommand(words, flags, context)
+  const readNotes = async () => (await import('./role-commands.ts')).upgradeNotes(flags, context)
+  return (await import('./operate/upgrade.ts')).upgradeCommand(words, flags, context, readNotes)
 }

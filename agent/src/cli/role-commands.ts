@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import type { ConfigView } from '../cluster/config/active-config.ts'
 import { SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
+import { providerOf } from '../cluster/services/providers.ts'
 import type { CommandSpec } from '../cluster/services/service-keys.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import { ClusterError } from '../shared/errors.ts'
@@ -60,6 +61,11 @@ export async function siteCommands(context: CommandContext): Promise<RoleCommand
 /** The build bundles every file that this pattern matches. */
 export const loadBundled = (role: string, name: string): Promise<Bundled> =>
   import(`../../../tasks/${role}/commands/${name}.ts`)
+
+export async function upgradeNotes(flags: object, context: CommandContext): Promise<string> {
+  const { role, command } = providerOf('upgrade_notes')
+  return (await (await loadBundled(role, command)).upgradeNotes?.(flags, context)) ?? ''
+}
 
 export async function runRoleCommand(
   { role, name, program, verbs, options }: RoleCommand,

@@ -37,7 +37,7 @@ async function openFolder(page: Page, path: string): Promise<void> {
 }
 
 async function deleteInLab(lab: ServicesLab, page: Page, other: Page): Promise<void> {
-  await openFolder(page, 'work')
+  await openFolder(page, 'thesis')
   await choose(page, 'lab 1.ipynb', 'Delete')
   await confirm(page, /move to trash: lab 1/)
   await item(page, 'lab 1.ipynb').waitFor({ state: 'detached' })
@@ -47,8 +47,8 @@ async function deleteInLab(lab: ServicesLab, page: Page, other: Page): Promise<v
   await page.locator('.jp-BreadCrumbs-home').click()
   await item(page, 'Trash').dblclick()
   await choose(page, 'lab 1.ipynb', 'Restore')
-  await page.getByText('Restored work/lab 1.ipynb').waitFor()
-  assert.equal(await lab.as('sara', 'cat "work/lab 1.ipynb"; ls Trash/'), NOTEBOOK)
+  await page.getByText('Restored thesis/lab 1.ipynb').waitFor()
+  assert.equal(await lab.as('sara', 'cat "thesis/lab 1.ipynb"; ls Trash/'), NOTEBOOK)
   await lab.as('sara', 'touch Trash/one Trash/two')
   await choose(page, 'one', 'Delete')
   await confirm(page, /permanently delete: one/)
@@ -58,16 +58,30 @@ async function deleteInLab(lab: ServicesLab, page: Page, other: Page): Promise<v
 }
 
 async function deleteInVsCode(lab: ServicesLab, page: Page): Promise<void> {
-  await page.goto(page.url().replace(/\/lab.*/, `/vscode/?folder=${HOME}/work`))
+  await page.goto(page.url().replace(/\/lab.*/, `/vscode/?folder=${HOME}/thesis`))
   const folder = page.locator('.explorer-item', { hasText: 'results' })
   await folder.click()
   await page.keyboard.press('Delete')
   await page.locator('.monaco-dialog-box').getByRole('button', { name: 'Delete' }).click()
   const note = page.locator('.notification-toast', { hasText: 'Moved results to the trash' })
   await note.hover()
-  await untilThere(lab.node, `test -s ${HOME}/Trash/results/a -a ! -e ${HOME}/work/results`)
+  await untilThere(lab.node, `test -s ${HOME}/Trash/results/a -a ! -e ${HOME}/thesis/results`)
   await note.getByRole('button', { name: 'Restore' }).click()
-  await untilThere(lab.node, `test -s ${HOME}/work/results/a`)
+  await untilThere(lab.node, `test -s ${HOME}/thesis/results/a`)
+}
+
+async function tidyAsTeacher(lab: ServicesLab, page: Page): Promise<void> {
+  await startLab(page, 'Kubernetes')
+  await openFolder(page, 'botany-shared/common')
+  await item(page, 'note.txt').dblclick()
+  await page.locator('.jp-FileEditor .cm-content').fill('seen')
+  await page.keyboard.press('Control+s')
+  await untilThere(lab.node, `grep seen ${COURSE}/common/note.txt`)
+  assert.equal(await lab.node.read(`stat -c %U ${COURSE}/common/note.txt`), 'sara')
+  await choose(page, 'closed', 'Delete')
+  await confirm(page, /move to trash: closed/)
+  await untilThere(lab.node, `test -e ~tina/Trash/closed/a -a ! -e ${COURSE}/common/closed`)
+  await stopNotebook(page)
 }
 
 export function deletingTests(test: Suite, lab: ServicesLab): void {
@@ -82,7 +96,7 @@ export function deletingTests(test: Suite, lab: ServicesLab): void {
   test('deleting: a student gets a notebook back from the trash, which another cannot reach', () =>
     inBrowser(async (browser) => {
       const files = `echo '${NOTEBOOK}' >'lab 1.ipynb'; echo 1 >results/a`
-      await lab.as('sara', `mkdir -p work/results; cd work; ${files}`)
+      await lab.as('sara', `mkdir -p thesis/results; cd thesis; ${files}`)
       const page = await logIn(browser, lab.hubUrl, 'sara', lab.password)
       await startLab(page, 'SLURM')
       await deleteInLab(lab, page, await logIn(browser, lab.hubUrl, 'sven', lab.password))
@@ -109,20 +123,9 @@ export function deletingTests(test: Suite, lab: ServicesLab): void {
     assert.match(taken.stderr, /not a teacher/)
     await lab.as('sven', `cat ${COURSE}/common/top/deep/note`)
     await lab.as('tina', `cd ${COURSE}/common; rm -r top/deep; cluster-os take-over top; rm -r top`)
-    await inBrowser(async (browser) => {
-      const page = await logIn(browser, lab.hubUrl, 'tina', lab.password)
-      await startLab(page, 'Kubernetes')
-      await openFolder(page, 'botany-shared/common')
-      await item(page, 'note.txt').dblclick()
-      await page.locator('.jp-FileEditor .cm-content').fill('seen')
-      await page.keyboard.press('Control+s')
-      await untilThere(lab.node, `grep seen ${COURSE}/common/note.txt`)
-      assert.equal(await lab.node.read(`stat -c %U ${COURSE}/common/note.txt`), 'sara')
-      await choose(page, 'closed', 'Delete')
-      await confirm(page, /move to trash: closed/)
-      await untilThere(lab.node, `test -e ~tina/Trash/closed/a -a ! -e ${COURSE}/common/closed`)
-      await stopNotebook(page)
-    })
+    await inBrowser(async (browser) =>
+      tidyAsTeacher(lab, await logIn(browser, lab.hubUrl, 'tina', lab.password)),
+    )
   })
 
   test('deleting: work in a hand-in folder keeps its time when its files are made again', async () => {

@@ -25,8 +25,10 @@ const lab = new ServicesLab()
 /** Its clusters began with users' ports open and without limits, and 1.1 has left them so. */
 const FOUNDED_BY = '6eadeac7'
 const USER_PORT = 8123
+const NOTES = '/opt/cluster-os/data/demo.notes/one'
 
 let jobs: { finished: string; running: string; queued: string }
+let reading: string
 let token: string
 let turns: Turns | undefined
 let before: Record<string, unknown>
@@ -65,6 +67,8 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
   const queued = await submit(node, 'true', `--dependency afterok:${running}`)
   await untilState(node, running, 'RUNNING')
   jobs = { finished, running, queued }
+  await lab.as('demo', 'mkdir notes; echo 1 >notes/one; cluster-os data add notes notes')
+  reading = await lab.as('other', `sbatch --parsable --hold -o /dev/null --wrap 'cat ${NOTES}'`)
   await node.read('kubectl create configmap kept --from-literal=key=value')
   await node.read(
     `systemd-run -u user-port --uid demo python3 -m http.server -d /srv/none ${USER_PORT}`,
@@ -78,6 +82,8 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
 
 test('upgrade keeps the users, the homes, the environment and the objects, and moves no server', async () => {
   const deb = await ensurePackage()
+  const checked = await lab.fromOutside('upgrade', deb, '--check')
+  assert.match(checked, /become private[^]*^ +cluster-os data share demo\/notes --public$/m)
   const printed = await lab.fromOutside('upgrade', deb, '--timeout', '20m')
   assert.equal(printed.match(/: upgraded and ready$/gm)?.length, 3, printed)
   started = await startTimes()
@@ -100,6 +106,16 @@ test('the running job was not disturbed, and the queue, the history and the logi
   await assertStartedOnce(lab.nodes, Object.values(jobs))
   assert.equal(await askHub(lab.node, token), 'demo')
   assert.equal(await askHub(lab.node, await askHub(lab.node)), 'demo')
+})
+
+test("a user's data set is private now, but for a job from before", async () => {
+  assert.notEqual((await lab.node.sh(`runuser -u nobody cat ${NOTES}`)).exitCode, 0)
+  await lab.as('other', `scontrol release ${reading}`)
+  await untilRecorded(lab, reading, 'COMPLETED')
+  for (const node of lab.nodes) await untilThere(node, `! runuser -u other cat ${NOTES}`)
+  await lab.node.read('cluster-os data share demo/notes --public')
+  assert.equal(await lab.as('other', `cat ${NOTES}`), '1')
+  await lab.as('demo', 'cluster-os data remove notes; rm -r notes')
 })
 
 test('no read of a home was stale on the way', async () => {

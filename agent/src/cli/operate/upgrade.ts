@@ -5,7 +5,6 @@ import type { Status } from '../../cluster/agent/control/server.ts'
 import { askOnce } from '../../cluster/client/control-client.ts'
 import { isPresent, type MemberView } from '../../cluster/node/member-view.ts'
 import { releaseIn, releaseOf } from '../../cluster/node/release.ts'
-import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { quoteWord } from '../../engine/connection/quote.ts'
 import { escapeLine, escapeText } from '../../engine/output/escape.ts'
@@ -18,7 +17,6 @@ import { askMembers } from '../node/members.ts'
 import { awaitConverged, waitLimitMs } from '../node/services.ts'
 import { withMemberShell } from '../remote/member-shell.ts'
 import type { RootShell } from '../remote/root-shell.ts'
-import { loadBundled } from '../role-commands.ts'
 import { migrateConfig } from './migrate.ts'
 import { NodePackages } from './node-package.ts'
 import { type Installed, upgradePath } from './upgrade-path.ts'
@@ -62,6 +60,7 @@ export async function upgradeCommand(
   files: readonly string[],
   flags: OperatingFlags,
   context: CommandContext,
+  readNotes: () => Promise<string>,
 ): Promise<number> {
   const waiting = { ...flags, wait: true, timeout: flags.timeout ?? '10m' }
   const limitMs = waitLimitMs(waiting)
@@ -81,8 +80,7 @@ export async function upgradeCommand(
   const down = members.filter(({ state }) => state === 'dead').map(memberName)
   context.write(`order: ${escapeLine(order.map(memberName).join(', '))}\n`)
   if (down.length > 0) context.write(`down, and skipped: ${escapeLine(down.join(', '))}\n`)
-  const { role, command } = providerOf('upgrade_notes')
-  context.write((await (await loadBundled(role, command)).upgradeNotes?.(flags, context)) ?? '')
+  context.write(await readNotes())
   if (!isCatchingUp) await migrateConfig(flags, context)
   if (secret === undefined) return 0
   await withPrivateFolder(async (folder) => {
