@@ -18,6 +18,7 @@ import { untilLeasing } from '../shared.ts'
 import { contents, WRITE_ON, writeThesis } from '../upgraded.ts'
 import { until, untilThere } from '../wait.ts'
 import { addReleaseDisk } from './disk.ts'
+import { assertClosed, leaveOpen } from './open-before.ts'
 
 const test = labSuite('lab/release/upgrade', { timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
@@ -25,7 +26,6 @@ const lab = new ServicesLab()
 /** Its clusters began with users' ports open and without limits, and 1.1 has left them so. */
 const FOUNDED_BY = '6eadeac7'
 const USER_PORT = 8123
-const NOTES = '/opt/cluster-os/data/demo.notes/one'
 
 let jobs: { finished: string; running: string; queued: string }
 let reading: string
@@ -61,14 +61,13 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
   const { node, nodes } = lab
   assert.equal((await nodesWithout(await ensurePackage(), nodes)).length, nodes.length)
   await writeThesis(node)
+  reading = await leaveOpen(lab, await ensurePackage())
   const finished = await submit(node, 'true')
   await untilRecorded(lab, finished, 'COMPLETED')
   const running = await submit(node, `srun sh -c ${quoteWord(WRITE_ON)} && srun true`)
   const queued = await submit(node, 'true', `--dependency afterok:${running}`)
   await untilState(node, running, 'RUNNING')
   jobs = { finished, running, queued }
-  await lab.as('demo', 'mkdir notes; echo 1 >notes/one; cluster-os data add notes notes')
-  reading = await lab.as('other', `sbatch --parsable --hold -o /dev/null --wrap 'cat ${NOTES}'`)
   await node.read('kubectl create configmap kept --from-literal=key=value')
   await node.read(
     `systemd-run -u user-port --uid demo python3 -m http.server -d /srv/none ${USER_PORT}`,
@@ -82,8 +81,6 @@ test(`a cluster of ${LAST_RELEASE} gets files, jobs, an object and a login`, asy
 
 test('upgrade keeps the users, the homes, the environment and the objects, and moves no server', async () => {
   const deb = await ensurePackage()
-  const checked = await lab.fromOutside('upgrade', deb, '--check')
-  assert.match(checked, /become private[^]*^ +cluster-os data share demo\/notes --public$/m)
   const printed = await lab.fromOutside('upgrade', deb, '--timeout', '20m')
   assert.equal(printed.match(/: upgraded and ready$/gm)?.length, 3, printed)
   started = await startTimes()
@@ -108,15 +105,8 @@ test('the running job was not disturbed, and the queue, the history and the logi
   assert.equal(await askHub(lab.node, await askHub(lab.node)), 'demo')
 })
 
-test("a user's data set is private now, but for a job from before", async () => {
-  assert.notEqual((await lab.node.sh(`runuser -u nobody cat ${NOTES}`)).exitCode, 0)
-  await lab.as('other', `scontrol release ${reading}`)
-  await untilRecorded(lab, reading, 'COMPLETED')
-  for (const node of lab.nodes) await untilThere(node, `! runuser -u other cat ${NOTES}`)
-  await lab.node.read('cluster-os data share demo/notes --public')
-  assert.equal(await lab.as('other', `cat ${NOTES}`), '1')
-  await lab.as('demo', 'cluster-os data remove notes; rm -r notes')
-})
+test("a user's data set is private now, but for a job from before, and common is guarded", () =>
+  assertClosed(lab, reading))
 
 test('no read of a home was stale on the way', async () => {
   assert.ok(turns)
