@@ -31,7 +31,6 @@
             .catch((error) => showErrorMessage(label, error))
             .then(() => browser.model.refresh())
         app.commands.addCommand(command, { label, isVisible, execute })
-        app.contextMenu.addItem({ command, selector: '.jp-DirListing-content', rank: 0 })
         app.contextMenu.addItem({ command, selector: '.jp-DirListing-item[data-isdir]', rank: -1 })
       }
       add(
