@@ -60,6 +60,10 @@ async function deleteInLab(lab: ServicesLab, page: Page, other: Page): Promise<v
 async function deleteInVsCode(lab: ServicesLab, page: Page): Promise<void> {
   await page.goto(page.url().replace(/\/lab.*/, `/vscode/?folder=${HOME}/thesis`))
   const folder = page.locator('.explorer-item', { hasText: 'results' })
+  await folder.click({ button: 'right' })
+  await page.getByRole('menuitem', { name: 'Restore from Trash' }).hover()
+  await page.keyboard.press('Enter')
+  await page.getByText('The trash is empty.').first().waitFor()
   await folder.click()
   await page.keyboard.press('Delete')
   await page.locator('.monaco-dialog-box').getByRole('button', { name: 'Delete' }).click()
