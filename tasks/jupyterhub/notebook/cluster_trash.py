@@ -100,7 +100,7 @@ def move(source: Path, target: Path) -> None:
             raise
     if size_of(source) > MAX_COPY_BYTES:
         raise OSError(errno.EFBIG, "over 1 GiB would have to be copied; use a terminal's rm or mv")
-    words = ["cp", "-RPT", "--preserve=mode,timestamps", source, target]
+    words = ["cp", "-RPT", "--preserve=mode,timestamps", str(source), str(target)]
     copied = subprocess.run(words, capture_output=True, errors="replace", env={"PATH": os.defpath})
     if copied.returncode:
         with suppress(FileNotFoundError):

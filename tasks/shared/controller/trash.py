@@ -6,7 +6,7 @@ import time
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from cluster_os.system import Failure, log, run
 
@@ -67,7 +67,7 @@ def erase(item: Item) -> None:
     groups = [item.gid]
     with suppress(KeyError):
         groups = os.getgrouplist(pwd.getpwuid(item.uid).pw_name, item.gid)
-    rights = {"user": item.uid, "group": item.gid, "extra_groups": groups}
+    rights: dict[str, Any] = {"user": item.uid, "group": item.gid, "extra_groups": groups}
     try:
         run("sh", "-c", ERASE, "sh", *item.paths, timeout=None, cwd="/", **rights)
     except Failure as error:

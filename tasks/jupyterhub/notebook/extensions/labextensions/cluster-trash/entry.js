@@ -9,19 +9,19 @@
     return (await provided.get())()
   }
 
+  async function ask(ServerConnection, method, query = {}) {
+    const settings = ServerConnection.makeSettings()
+    const url = `${settings.baseUrl}api/cluster-trash?${new URLSearchParams(query)}`
+    const response = await ServerConnection.makeRequest(url, { method }, settings)
+    if (!response.ok) throw await ServerConnection.ResponseError.create(response)
+    return (await response.json()).path
+  }
+
   function plugin([apputils, { PageConfig }, { IDefaultFileBrowser }, { ServerConnection }]) {
     const { Dialog, Notification, showDialog, showErrorMessage } = apputils
 
-    async function ask(method, query = {}) {
-      const settings = ServerConnection.makeSettings()
-      const url = `${settings.baseUrl}api/cluster-trash?${new URLSearchParams(query)}`
-      const response = await ServerConnection.makeRequest(url, { method }, settings)
-      if (!response.ok) throw await ServerConnection.ResponseError.create(response)
-      return (await response.json()).path
-    }
-
     async function activate(app, browser) {
-      const trash = await ask('GET')
+      const trash = await ask(ServerConnection, 'GET')
       const isInside = (path) => `${path}/`.startsWith(`${trash}/`)
       const selected = () => [...browser.selectedItems()].map(({ path }) => path)
       const add = (label, isVisible, work) => {
@@ -38,7 +38,8 @@
         () => isInside(browser.model.path) && selected().length > 0,
         async () => {
           for (const path of selected()) {
-            Notification.success(`Restored ${await ask('POST', { path })}`, { autoClose: 8000 })
+            const restored = await ask(ServerConnection, 'POST', { path })
+            Notification.success(`Restored ${restored}`, { autoClose: 8000 })
           }
         },
       )
@@ -65,8 +66,8 @@
     return { id: 'cluster-trash:menu', autoStart: true, requires: [IDefaultFileBrowser], activate }
   }
 
-  window._JUPYTERLAB ??= {}
-  window._JUPYTERLAB['cluster-trash'] = {
+  const containers = (window['_JUPYTERLAB'] ??= {})
+  containers['cluster-trash'] = {
     init(scope) {
       shared = scope
     },
