@@ -62,4 +62,6 @@ class TrashHandler(APIHandler):
 
 
 def serve_trash(server: Any) -> None:
+    with suppress(OSError):
+        cluster_trash.create()
     server.web_app.add_handlers(".*$", [(f"{server.base_url}api/cluster-trash", TrashHandler)])

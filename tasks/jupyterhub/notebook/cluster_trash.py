@@ -67,13 +67,17 @@ def numbered(name: str, label: object) -> str:
     return f"{stem} ({label}){suffix}"
 
 
-def reserve(path: Path) -> Path:
-    """Writes the record of where the file was, and returns its place in the trash."""
+def create() -> None:
     for folder in (TRASH, FILES, INFO):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     if not os.path.lexists(link := link_in_home()):
         with suppress(FileExistsError):
             link.symlink_to(FILES.relative_to(Path.home()))
+
+
+def reserve(path: Path) -> Path:
+    """Writes the record of where the file was, and returns its place in the trash."""
+    create()
     # JupyterLab shows no hidden file.
     short = os.fsencode(path.name.lstrip("."))[-MAX_NAME_BYTES:].decode(errors="ignore") or "file"
     lines = [f"Path={quote(os.fsencode(path))}", f"DeletionDate={datetime.now():%FT%T}"]

@@ -1,4 +1,4 @@
-"""Hourly work on the users' files: the trash, the times of handed-in work, and the courses' `common`."""
+"""Regular work on the users' files: the trash, the courses' `common`, and the times of handed-in work."""
 
 import os
 import pwd
@@ -42,6 +42,7 @@ def record_student(course: str, student: pwd.struct_passwd, members: int, teache
 
 
 def record_times(view: View) -> None:
+    """Before each backup, which then has the records of all the work in it."""
     for course, members, teachers in courses(view):
         for student in hand_in.students_of(course):
             try:
@@ -61,7 +62,6 @@ def work(view: View, chores: list[str]) -> bool:
     folders += homes.HOMES.glob("*") if "trash" in chores else []
     is_short = trash.expire(folders, os.listdir(NOTICES) if NOTICES.exists() else ())
     if "courses" in chores:
-        record_times(view)
         # A restore may have brought back the modes of an earlier release.
         for course, members, teachers in courses(view):
             course_common.protect(hand_in.GROUPS / course / "common", members, teachers)
