@@ -18,10 +18,10 @@
 - name: Install the check for files that fill the logins' memory
   copy: {src: memory-full, dest: /usr/local/sbin/cluster-os-memory-full, mode: '0755'}
 
-# pam_systemd then starts no session. Before systemd 258, that is because it does not know the class.
+# logind has no such seat, so pam_systemd starts no session. For sshd it ignores the class `none`.
 - name: Write the rule for a login outside that memory
   copy:
-    content: "# Written by the role users of Cluster-OS.\nXDG_SESSION_CLASS DEFAULT=none\n"
+    content: "# Written by the role users of Cluster-OS.\nXDG_SEAT DEFAULT=none\n"
     dest: /etc/security/cluster-os-no-session.conf
     mode: '0644'
 

@@ -75,7 +75,10 @@ export function privacyTests(test: Suite, lab: ServicesLab): void {
       // A container's limit is not enforced, so the test looks at where the login runs.
       await node.read(`systemctl set-property --runtime user.slice MemoryMax=100M
         mount -o remount,size=$(($(df -k --output=used /tmp | tail -1) + 20000))k /tmp`)
-      await lab.tryAs('demo', 'cat /dev/zero >/dev/shm/full; cat /dev/zero >/tmp/full', node)
+      // The files of a user without a process are deleted.
+      const fill = 'cat /dev/zero >/dev/shm/full; cat /dev/zero >/tmp/full; exec sleep 999'
+      await node.read(`systemd-run -qG -u filling --uid demo sh -c '${fill}'`)
+      await untilThere(node, "pgrep -u demo -xf 'sleep 999'")
       for (const user of ['root', 'ops']) {
         const printed = await ssh(user, 'cat /proc/self/cgroup; sudo -i cat /proc/self/cgroup')
         assert.match(printed, /ssh\.service/)
@@ -85,6 +88,7 @@ export function privacyTests(test: Suite, lab: ServicesLab): void {
       assert.match(await lab.as('demo', 'ssh node3 cat /proc/self/cgroup'), /user\.slice/)
       await ssh('ops', 'sudo rm /dev/shm/full /tmp/full')
     } finally {
+      await node.sh('systemctl stop filling')
       await node.read(`rm -f /dev/shm/full /tmp/full; mount -o remount,size=${size.trim()}k /tmp
         systemctl set-property --runtime user.slice MemoryMax=${limit}`)
     }
