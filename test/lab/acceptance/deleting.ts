@@ -85,7 +85,7 @@ async function tidyAsTeacher(lab: ServicesLab, page: Page): Promise<void> {
   assert.equal(await lab.node.read(`stat -c %U ${COURSE}/common/note.txt`), 'sara')
   await choose(page, 'closed', 'Delete')
   await confirm(page, /move to trash: closed/)
-  await untilThere(lab.node, `test -e ~tina/Trash/closed/a -a ! -e ${COURSE}/common/closed`)
+  await untilThere(lab.node, `test -e ~tina/Trash/closed/in/a -a ! -e ${COURSE}/common/closed`)
   await stopNotebook(page)
 }
 
@@ -119,7 +119,7 @@ export function deletingTests(test: Suite, lab: ServicesLab): void {
   })
 
   test("deleting: in common, a student cannot harm another's files, and a teacher can", async () => {
-    await lab.as('sara', `umask 002; ${FILL}; mkdir -m 700 closed; touch closed/a`)
+    await lab.as('sara', `umask 002; ${FILL}; mkdir -pm 700 closed/in; touch closed/in/a`)
     for (const harm of ['rm note.txt', 'mv top x', 'echo >>top/deep/note', 'rm top/deep/note']) {
       const { stderr } = await lab.tryAs('sven', `cd ${COURSE}/common; ${harm}`, lab.nodes[1])
       assert.match(stderr, /Permission denied|not permitted/)
