@@ -25,8 +25,10 @@ export async function byLiveStick(
   dialog: Dialog,
 ): Promise<{ steps: Step[]; host?: string }> {
   const { flags, state } = dialog
-  const isWritten = state.done.includes(STICK_WRITTEN) && !ON_STICK.some((name) => flags[name])
+  const hasStick = state.done.includes(STICK_WRITTEN) || state.answers.node !== undefined
+  const isWritten = hasStick && !ON_STICK.some((name) => flags[name])
   if (isWritten || flags.node !== undefined) return keepSteps(target, dialog)
+  delete state.answers.node
   await askStick(target, dialog)
   // Each stick starts the cluster from nothing.
   await askFirstUse({ ...target, clusterId: undefined }, [], dialog)
