@@ -62,7 +62,9 @@ export function privacyTests(test: Suite, lab: ServicesLab): void {
     await lab.operate('user remove olive rita')
     await lab.node.read('rm -rf /shared/groups/survey /shared/home/{olive,rita}')
   })
+}
 
+export function fullMemoryTests(test: Suite, lab: ServicesLab): void {
   test('privacy: with /dev/shm and /tmp full, the operator logs in outside the limit of logins', async () => {
     const [node, { folder }] = [lab.nodes[2], lab.cluster.started.lab]
     const options = ['-i', `${folder}/id_ed25519`, `-oUserKnownHostsFile=${folder}/known_hosts`]

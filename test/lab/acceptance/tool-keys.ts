@@ -22,6 +22,10 @@ const DASK = `from dask_jobqueue import SLURMCluster
 cluster = SLURMCluster(cores=1, memory="1GB", n_workers=1)${hold('cluster.scheduler_address')}
 cluster.close()`
 
+const askDask = (at: string, more = ''): string =>
+  python(`from distributed import Client, Security
+print(Client("${at}", ${more}).submit(abs, -7).result())`)
+
 /** Both tools look up their route to the internet, and Ray would ask the clouds where it runs. */
 const NO_CALLS_OUT = `nft -f - <<'END'
 table inet no_calls_out { chain output { type filter hook output priority 0;
@@ -51,10 +55,7 @@ export function toolKeyTests(test: Suite, lab: ServicesLab): void {
   test("tool keys: Dask refuses another user's client", async () => {
     await lab.as('dora', `{ ${python(DASK)}; } >dask.out 2>&1 &`)
     await whileServing(lab, async (address) => {
-      const ask = (at: string, more = ''): string =>
-        python(`from distributed import Client, Security
-print(Client("${at}", ${more}).submit(abs, -7).result())`)
-      assert.equal(await lab.as('dora', ask(address), lab.nodes[1]), '7')
+      assert.equal(await lab.as('dora', askDask(address), lab.nodes[1]), '7')
       // The certificate is no secret, so the scheduler itself has to refuse.
       const certificate = await lab.as('dora', 'openssl x509 -in .config/dask/cluster-os.pem')
       await lab.as('nils', `echo '${certificate}' >dora.pem`)
@@ -63,7 +64,7 @@ print(Client("${at}", ${more}).submit(abs, -7).result())`)
         [address, 'Security(tls_ca_file="dora.pem")'],
         [address.replace('tls:', 'tcp:'), 'Security(require_encryption=False)'],
       ] as const) {
-        const { stdout, stderr } = await lab.tryAs('nils', ask(at, `security=${security}`))
+        const { stdout, stderr } = await lab.tryAs('nils', askDask(at, `security=${security}`))
         assert.equal(stdout, '')
         assert.match(stderr, /CommClosedError|Timed out trying to connect/)
       }

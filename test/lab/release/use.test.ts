@@ -16,7 +16,7 @@ import { ServicesLab } from '../acceptance/lab.ts'
 import { notebookTests } from '../acceptance/notebooks.ts'
 import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
 import { ownSoftwareTests } from '../acceptance/own-software.ts'
-import { privacyTests } from '../acceptance/privacy.ts'
+import { fullMemoryTests, privacyTests } from '../acceptance/privacy.ts'
 import { projectTests } from '../acceptance/projects.ts'
 import { restorePageTests } from '../acceptance/restore-page.ts'
 import { assertNothingPending } from '../costs.ts'
@@ -39,6 +39,7 @@ dataSetTests(test, lab)
 ownSoftwareTests(test, lab)
 ownEnvironmentTests(test, lab)
 privacyTests(test, lab)
+fullMemoryTests(test, lab)
 projectTests(test, lab)
 restorePageTests(test, lab)
 notebookTests(test, lab)
