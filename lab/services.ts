@@ -105,7 +105,7 @@ export function runSelftest(
     const { stdout } = spawnSync('docker', ['exec', node.container, 'cat', PASSWORD_FILE])
     const password =
       String(stdout) || `none yet: cluster-os user add ${LAB_USER} --ask-user-password`
-    console.log(`\nJupyterHub: https://${node.ipv4}:30443, user ${LAB_USER}, password ${password}`)
+    console.log(`\nJupyterHub: https://${node.ipv4}, user ${LAB_USER}, password ${password}`)
   }
   const pods = services.includes('kubernetes') ? ['kubectl get nodes'] : []
   const tries = {

@@ -1,7 +1,5 @@
-# The programs of the role apps. zeroconf answers for the cluster's name.
+# The programs of the role apps.
 channels: [conda-forge]
 dependencies:
   - traefik=3.7
   - kubernetes-helm=4
-  - python=3.15
-  - zeroconf

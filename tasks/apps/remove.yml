@@ -10,18 +10,9 @@
         argv: ["{{ apps_tool }}/run", remove]
         removes: "{{ apps_state }}/api.json"
 
-    - name: Remove the firewall of lan_address
-      command: nft delete table ip cluster_os_apps
-      register: apps_firewall
-      changed_when: apps_firewall.rc == 0
-      failed_when: false
-
     - name: Remove the files
       file: {path: "{{ item }}", state: absent}
       loop: >-
         {{ apps_files.values() | list + [apps_state ~ '/api.json', '/usr/local/bin/helm', '/opt/cluster-os/apps',
+                                         '/var/lib/cluster-os-open-ports/apps.json',
                                          '/usr/local/bin/kubectl-image', '/var/lib/cluster-os-environments/roles/apps.json'] }}
-      notify: Reload systemd
-  handlers:
-    - name: Reload systemd
-      systemd: {daemon_reload: true}

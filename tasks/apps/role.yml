@@ -7,8 +7,4 @@ remove: remove.yml
 after: [users, shared, environments, kubernetes]
 users: true
 controller: run
-lan_ports: [80/tcp, 443/tcp, 5353/udp]
-
-leader_units: [cluster-os-lan-address.service]
-leader_ready: leader-ready
-failover_after: 10s
+lan_ports: [80/tcp, 443/tcp]

@@ -14,13 +14,6 @@
     - name: Read the settings
       role_settings: {role: apps, others: [../lib]}
 
-    # The controller compares it with the other nodes: here that would start a play at every join.
-    - name: Check that the cluster's address is free
-      assert:
-        that: apps_settings.lan_address != ansible_host
-        fail_msg: lan_address is a node's address; it takes a free IPv4 address of the nodes' network
-        quiet: true
-
     - name: Create the folders
       file: {path: "{{ item }}", state: directory, owner: root, group: root, mode: '0755'}
       loop: ["{{ apps_state }}", /var/lib/cluster-os-environments/roles]
@@ -33,10 +26,6 @@
       template: {src: "{{ item }}.j2", dest: "{{ apps_files[item] }}", mode: '0644'}
       loop: [manifests.yaml, profile.sh]
 
-    - name: Install the unit that holds the cluster's address
-      template: {src: lan-address.service.j2, dest: "{{ apps_files['lan-address.service'] }}", mode: '0644'}
-      notify: Restart that unit
-
     - name: Install helm, and the plugin for users' images
       copy: {src: "{{ item }}", dest: "/usr/local/bin/{{ item }}", mode: '0755'}
       loop: [helm, kubectl-image]
@@ -46,6 +35,3 @@
   handlers:
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module
-
-    - name: Restart that unit
-      shell: systemctl daemon-reload && systemctl try-restart cluster-os-lan-address.service # noqa command-instead-of-module

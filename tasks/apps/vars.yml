@@ -16,8 +16,7 @@ apps_default_quota:
   configmaps: 200
 apps_settings:
   address: "{{ ansible_host }}"
-  lan_address: "{{ role_settings.lan_address }}"
-  lan_name: "{{ role_settings.lan_name }}"
+  lan_address: "{{ role_settings.lan_address if 'address' in cluster_os_roles else '' }}"
   deleted_volume_days: "{{ role_settings.apps_deleted_volume_days }}"
   quota: "{{ apps_default_quota | combine(role_settings.apps_quota) }}"
   group: "{{ apps_user_group }}"
@@ -26,4 +25,3 @@ apps_settings:
 apps_files:
   manifests.yaml: "{{ apps_state }}/manifests.yaml"
   profile.sh: /etc/profile.d/cluster-os-apps.sh
-  lan-address.service: /etc/systemd/system/cluster-os-lan-address.service

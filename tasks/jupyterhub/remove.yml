@@ -9,6 +9,11 @@
         cmd: systemctl disable --now cluster-os-jupyterhub-gate.socket
         removes: /etc/systemd/system/cluster-os-jupyterhub-gate.socket
 
+    - name: Free the ports 443 and 80
+      command: # noqa command-instead-of-module
+        cmd: systemctl stop cluster-os-hub-*
+        removes: /etc/systemd/system/cluster-os-hub-https.socket
+
     - name: Delete the hub and the notebooks
       command:
         argv: ["{{ playbook_dir }}/run", remove]
@@ -21,5 +26,6 @@
         - /var/lib/cluster-os-environments/roles/jupyter.json
         - /var/lib/cluster-os-environments/roles/vscode.json
         - /var/lib/cluster-os-jupyterhub
+        - /var/lib/cluster-os-open-ports/jupyterhub.json
         - /usr/local/lib/cluster-os-notebook
         - /etc/profile.d/cluster-os-notebook.sh

@@ -18,7 +18,7 @@
       when: "'k8s_node' in group_names"
   handlers:
     - import_tasks: ../lib/reload.yml
-      vars: {reload_units: ['cluster-os-jupyterhub*']}
+      vars: {reload_units: ['cluster-os-jupyterhub*', 'cluster-os-hub-*']}
 
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

@@ -74,7 +74,7 @@ export function buildFolders(files: readonly SourceFile[]): Finding[] {
 }
 
 /** These are also a layer, a key of the configuration and a folder: only use as a role counts. */
-const ORDINARY_WORDS = ['shared', 'users', 'tools', 'backup', 'system', 'nvidia', 'live']
+const ORDINARY_WORDS = ['shared', 'users', 'tools', 'backup', 'system', 'nvidia', 'live', 'address']
 
 /** agent/src names no built-in service, and no service imports another. */
 export function serviceNames(files: readonly SourceFile[]): Finding[] {

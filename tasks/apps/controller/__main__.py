@@ -1,4 +1,4 @@
-"""Without arguments, the controller. The verbs are for the role's unit and its removal."""
+"""Without arguments, the controller. `remove` is for the role's removal."""
 
 import os
 import sys
@@ -6,7 +6,7 @@ import sys
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, read_json, run
 
-from . import balancers, lan
+from . import balancers
 from .common import API_FILE, FAILURES, NAMESPACE
 from .namespaces import Namespaces
 from .service import SERVICES, Apps
@@ -36,13 +36,9 @@ try:
     match sys.argv[1:]:
         case []:
             Apps().run()
-        case ["hold", own, address, name]:
-            lan.hold(own, address, name)
-        case ["release"]:
-            lan.release()
         case ["remove"]:
             remove()
         case _:
-            raise Failure("usage: run [hold OWN ADDRESS NAME | release | remove]")
+            raise Failure("usage: run [remove]")
 except (Failure, OSError) as failure:
     sys.exit(str(failure))

@@ -44,6 +44,14 @@ def is_users(service: Object) -> bool:
     return bool(service["metadata"]["namespace"].startswith("user-"))
 
 
+def trusted_ports(services: list[Object]) -> set[int]:
+    """The node ports and the load balancers' ports of all Services but the users'."""
+    specs = [each["spec"] for each in services if not is_users(each)]
+    ports = {port.get("nodePort", 0) for spec in specs for port in spec.get("ports", [])}
+    ports |= {p["port"] for spec in specs if spec["type"] == "LoadBalancer" for p in spec["ports"]}
+    return ports - {0}
+
+
 def addresses_of(service: Object) -> list[str]:
     return [each.get("ip") for each in service["status"]["loadBalancer"].get("ingress", [])]
 

@@ -13,8 +13,6 @@ from cluster_os.system import Failure
 STATE = Path("/var/lib/cluster-os-apps")
 # How to reach the API, for the role's removal.
 API_FILE = STATE / "api.json"
-# This node is not in Kubernetes, so it must not hold the cluster's address.
-LEFT_OUT = STATE / "left-out"
 PROGRAMS = Path("/opt/cluster-os/apps")
 SHARED = Path("/shared/kubernetes")
 NAMESPACE = "cluster-os-apps"

@@ -2,7 +2,7 @@
 
 import json
 
-from cluster_os.system import Failure, read_json, write_file
+from cluster_os.system import read_json, write_file
 from cluster_os.view import View
 
 from .common import STATE, Object
@@ -17,16 +17,6 @@ def is_taken(view: View, address: str) -> bool:
     return bool(address) and any(n.is_up and n.lan_address == address for n in view.nodes.values())
 
 
-def require_free(view: View, address: str) -> None:
-    if is_taken(view, address):
-        advice = "it takes a free IPv4 address of the nodes' network"
-        raise Failure(f"lan_address is a node's address; {advice}", is_final=True)
-
-
-def check_address(view: View) -> None:
-    require_free(view, (read_json(CONFIGURED) or {}).get("lan_address", ""))
-
-
 def current(view: View) -> Object:
     """Empty until this node has had the users once."""
     configured, applied = read_json(CONFIGURED), read_json(APPLIED) or {}
@@ -38,7 +28,7 @@ def current(view: View) -> Object:
         for user in view.users
         if any(each["name"] == group for each in user["groups"])
     ]
-    # Its firewall would close that node's ports.
+    # Load balancers would take that node's ports.
     if is_taken(view, configured["lan_address"]):
         configured["lan_address"] = applied.get("lan_address", "")
     return {**configured, "users": users}

@@ -10,6 +10,8 @@ from .common import STATE, Object, annotation
 
 # A Service with it gets the TLS connections that no Ingress takes. It lists the Service's names.
 DEFAULT_FOR = "cluster-os/default-tls-for"
+# On the same Service: ADDRESS:PORT, and the names whose plain HTTP requests go there.
+PLAIN_FOR = "cluster-os/plain-http-for"
 # Users cannot write there.
 TRUSTED = "jupyter"
 
@@ -36,6 +38,16 @@ def groups_policy(nodes: list[Object]) -> str:
     return "Strict" if able and not unable else "Merge"
 
 
+def plain_routes(wanted: str) -> Object:
+    address, *names = re.findall(r"[a-z0-9.:-]+", wanted) or [""]
+    if not names:
+        return {}
+    rule = " || ".join(f"Host(`{name}`)" for name in names)
+    router = {"entryPoints": ["web"], "rule": rule, "service": "plain", "priority": 1}
+    servers = {"loadBalancer": {"servers": [{"url": f"http://{address}"}]}}
+    return {"http": {"routers": {"plain": router}, "services": {"plain": servers}}}
+
+
 def render(services: list[Object], ingresses: list[Object], prefix: str, groups: str) -> str:
     default = [
         each
@@ -54,6 +66,7 @@ def render(services: list[Object], ingresses: list[Object], prefix: str, groups:
         servers = {"loadBalancer": {"servers": [{"address": address}]}}
         routes["tcp"] = {"routers": {"default": router}, "services": {"default": servers}}
         names = re.findall(r"[a-z0-9*][a-z0-9._-]*", annotation(service, DEFAULT_FOR).lower())
+        routes |= plain_routes(annotation(service, PLAIN_FOR))
     values = {"PREFIX": prefix, "ROUTES": json.dumps(routes), "NAMES": str(names or [""])}
     values["OWNERS"] = str(owners_of(ingresses))
     values["GROUPS_POLICY"] = groups

@@ -7,13 +7,14 @@ import threading
 import time
 from pathlib import Path
 
+from cluster_os.address import set_open_ports
 from cluster_os.controller import Controller, wake
 from cluster_os.kubernetes import Client
 from cluster_os.system import Failure, Waiting, link, write_file
 from cluster_os.view import Node, Values, View
 
-from . import balancers, configuration, lan, manifests, ownership, user_images, volumes
-from .common import API_FILE, FAILURES, LEFT_OUT, NAMESPACE, PROGRAMS, STATE, Object
+from . import balancers, configuration, manifests, ownership, user_images, volumes
+from .common import API_FILE, FAILURES, NAMESPACE, PROGRAMS, STATE, Object
 from .namespaces import Namespaces, User
 
 SERVICES = "/api/v1/services"
@@ -49,15 +50,14 @@ class Apps(Controller):
         prefix = view.environment(self.environment)
         link(PROGRAMS, Path(prefix))
         if view.published["kubernetes"].get(view.me.id, {}).get("node_roles") == []:
-            return LEFT_OUT.touch()
-        LEFT_OUT.unlink(missing_ok=True)
+            return
         if not kubernetes.get("api"):
             raise Waiting("waiting for Kubernetes")
         write_file(API_FILE, json.dumps(kubernetes["api"]))
         link(STATE / "root.conf", Path(kubernetes["kubeconfig"]))
         api = Client(**kubernetes["api"])
         services = self.listed(api, SERVICES)
-        lan.guard(settings["lan_address"], services)
+        set_open_ports("apps", balancers.trusted_ports(services))
         is_acting = bool(kubernetes.get("acts_for")) and not view.paused
         if is_acting:
             ingresses = self.listed(api, "/apis/networking.k8s.io/v1/ingresses")
@@ -82,7 +82,6 @@ class Apps(Controller):
         )
         self.images.sync(requests, kubernetes["ctr"], view.me.name)
         self.interval_s = 10 if FAILURES else 60
-        configuration.check_address(view)
         check_ingress(api)
 
     def listed(self, api: Client, path: str) -> list[Object]:

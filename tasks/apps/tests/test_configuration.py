@@ -5,10 +5,9 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from cluster_os.system import Failure, Waiting
 from cluster_os.view import Node, View
 
-from ..controller import configuration, lan
+from ..controller import configuration
 from ..controller.service import Apps
 
 ME = Node("a", "node1", "10.0.0.1", lan_address="192.168.1.1")
@@ -49,27 +48,7 @@ def test_a_new_node_waits_for_the_users() -> None:
     assert not configuration.APPLIED.exists()
 
 
-def test_the_address_of_a_node_that_is_up_fails_the_role_and_is_not_applied() -> None:
+def test_the_address_of_a_node_that_is_up_is_not_applied() -> None:
     configuration.store(EARLIER)
     assert configuration.current(with_newcomer("up"))["lan_address"] == "192.168.1.200"
-    with pytest.raises(Failure, match="lan_address is a node's address"):
-        configuration.check_address(with_newcomer("up"))
     assert configuration.current(with_newcomer("down"))["lan_address"] == "192.168.1.240"
-    configuration.check_address(with_newcomer("down"))
-
-
-def test_the_leader_waits_for_a_view_and_does_not_take_a_nodes_address(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    views = [None, with_newcomer("up")]
-
-    def read_view(_role: str) -> View:
-        if view := views.pop(0):
-            return view
-        raise Waiting("no agent")
-
-    monkeypatch.setattr(lan, "read_view", read_view)
-    monkeypatch.setattr("tasks.apps.controller.lan.time.sleep", lambda _: None)
-    monkeypatch.setattr(lan, "run", lambda *argv: pytest.fail(f"ran {argv}"))
-    with pytest.raises(Failure, match="lan_address is a node's address"):
-        lan.hold("192.168.1.1", "192.168.1.240", "")

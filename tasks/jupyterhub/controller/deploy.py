@@ -1,9 +1,7 @@
 """Applies the hub's objects to Kubernetes, and deletes them."""
 
-import base64
 import hashlib
 import json
-import os
 import re
 import secrets
 from pathlib import Path
@@ -13,18 +11,14 @@ from cluster_os.system import Failure, read_json, run
 from cluster_os.view import View
 
 from .accounts import SETTINGS
-from .certificate import certificate, names_of
+from .authority import is_address
+from .certificate import FOLLOWED, certificate, names_of, summary
 from .settings import LIVE
+from .stored import Secret, kubectl
 
 HERE = Path(__file__).resolve().parent.parent
-SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/templates/*")])
+SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/proxy/*"), *HERE.glob("hub/templates/*")])
 PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, SOURCES))).hexdigest()
-
-
-def kubectl(*words: str, stdin: str = "") -> str:
-    """With a home of its own, so that it takes this node's credentials and not root's."""
-    argv = ["/usr/local/bin/kubectl", "--namespace=jupyter", "--request-timeout=60s", *words]
-    return run(*argv, stdin=stdin, env={"HOME": str(SETTINGS.parent), "PATH": os.defpath})
 
 
 def apply(manifest: str) -> None:
@@ -33,33 +27,29 @@ def apply(manifest: str) -> None:
 
 def restart_digest(secret: dict[str, str]) -> str:
     hub = {k: v for k, v in json.loads(secret["settings.json"]).items() if k not in LIVE}
-    fixed = json.dumps([{**secret, "settings.json": hub}, PROGRAM], sort_keys=True)
+    rest = {key: value for key, value in secret.items() if key not in FOLLOWED}
+    fixed = json.dumps([{**rest, "settings.json": hub}, PROGRAM], sort_keys=True)
     return hashlib.sha256(fixed.encode()).hexdigest()[:16]
 
 
-def deploy(settings: dict[str, Any], prefix: str, issue: list[str]) -> None:
+def deploy(settings: dict[str, Any], prefix: str, by_acme: str) -> dict[str, Any]:
+    """Returns the summary of the certificate."""
     apply(json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "jupyter"}}))
-    found = kubectl("get", "secret", "hub", "--ignore-not-found", "--output=json")
-    secret: dict[str, Any] = json.loads(found) if found else {"apiVersion": "v1", "kind": "Secret"}
-    stored = {
-        name: base64.b64decode(text).decode() for name, text in secret.get("data", {}).items()
-    }
-    data = {"cookie": secrets.token_hex(32)} | stored | certificate(settings, stored, issue)
+    secret = Secret("hub")
+    data = {"cookie": secrets.token_hex(32)} | secret.data
+    data |= certificate(settings, secret.data, by_acme)
     data |= {"selftest": settings["token"], "settings.json": json.dumps(settings["hub"])}
-    if data != stored:
-        secret.setdefault("metadata", {"name": "hub"})
-        secret["data"] = {
-            name: base64.b64encode(text.encode()).decode() for name, text in data.items()
-        }
-        # Either fails if another server has been faster, and the controller tries again.
-        kubectl("replace" if found else "create", "-f", "-", stdin=json.dumps(secret))
+    secret.write(data)
     digest = restart_digest(data)
     values = {"PREFIX": prefix, "HERE": HERE, "PORT": settings["port"], "DIGEST": digest}
-    values["NAMES"] = " ".join(sorted(names_of(settings)))
+    names = sorted(names_of(settings))
+    values["NAMES"] = " ".join([*names, *settings["node_names"], *settings["addresses"]])
+    values["PLAIN"] = " ".join(name for name in names if "*" not in name and not is_address(name))
     values["UIDS"] = sorted(uid for uid in settings["users"].values() if uid >= 1000)
     apply(
         re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())
     )
+    return summary(data, by_acme)
 
 
 def remove() -> None:

@@ -1,5 +1,6 @@
 """Whether the hub answers, and the warnings about it."""
 
+import hashlib
 import http.client
 import re
 import socket
@@ -14,7 +15,8 @@ from cluster_os.system import read_json
 from cluster_os.view import Values
 
 from .accounts import UNSAVED
-from .certificate import DAY_S, expires_soon, names_of
+from .authority import DAY_S
+from .certificate import expires_soon, has_name, names_of
 from .deploy import HERE
 
 LOCKED = re.findall(r"jupyterhub==(\S+)", (HERE / "jupyter-linux-64.lock").read_text())[0]
@@ -35,6 +37,12 @@ def is_answering(settings: dict[str, Any]) -> bool:
     except (OSError, http.client.HTTPException):
         return False
     return True
+
+
+def is_serving(settings: dict[str, Any], fingerprint: str) -> bool:
+    """Whether the hub presents that certificate."""
+    pem = ssl.get_server_certificate((settings["mesh_address"], settings["port"]), timeout=10)
+    return hashlib.sha256(ssl.PEM_cert_to_DER_cert(pem)).digest().hex(":").upper() == fingerprint
 
 
 def outdated(environment: Values) -> list[dict[str, str]]:
@@ -66,7 +74,10 @@ def protection(settings: dict[str, Any], environment: Values) -> Values:
         what = f"its database is not being saved: {unsaved['reason']}"
         warnings.append({"what": what, "fix": "see: kubectl -n jupyter logs deployment/hub"})
         last_good["database"] = unsaved["since"]
-    if (own := settings.get("certificate")) and expires_soon(own, int(time.time() / DAY_S)):
-        fix = "get a new one, seal it with cluster-os config seal, and set it with cluster-os config edit"
-        warnings.append({"what": "its certificate has under 30 days left", "fix": fix})
+    if own := settings.get("certificate"):
+        fix = "get a new one, and run: cluster-os certificate install FILE KEY"
+        if expires_soon(own, int(time.time() / DAY_S)):
+            warnings.append({"what": "its certificate has under 30 days left", "fix": fix})
+        if (name := settings.get("domain") or settings.get("name")) and not has_name(own, name):
+            warnings.append({"what": f"its certificate is not for the name {name}", "fix": fix})
     return {"warnings": warnings, "last_good": last_good}

@@ -3,16 +3,21 @@
 import json
 import time
 
+from cluster_os.address import set_open_ports
 from cluster_os.controller import Controller
 from cluster_os.live import NOTICE
 from cluster_os.system import Failure, Waiting, read_json, read_text, write_file
 from cluster_os.view import Values, View
 
 from .accounts import ACCOUNTS, SETTINGS, read_settings, write_accounts
-from .certificate import DAY_S
-from .deploy import PROGRAM, deploy, is_upgrading, kubectl
-from .health import is_answering, protection
-from .settings import LIVE, add_cluster, check_settings, site_network, url_of
+from .acme import Renewal
+from .authority import DAY_S
+from .deploy import PROGRAM, deploy, is_upgrading
+from .health import is_answering, is_serving, protection
+from .links import for_pages, urls_of
+from .settings import LIVE, add_cluster, check_settings, site_network
+from .stored import kubectl, refresh_pod
+from .web_ports import forward
 
 # A first start waits for Kubernetes, and may be slow.
 STARTUP_S = 600
@@ -28,6 +33,12 @@ class Hub(Controller):
     is_rolling = False
     has_answered = False
 
+    def __init__(self) -> None:
+        self.renewal = Renewal()
+        # On the acting server: the summary of the certificate that it has deployed.
+        self.certificate: Values = {}
+        self.port_warnings: list[Values] = []
+
     def reconcile(self, view: View) -> None:
         settings, kubernetes = read_json(SETTINGS), view.local.get("kubernetes", {})
         if settings is None:
@@ -38,6 +49,7 @@ class Hub(Controller):
             write_accounts(view.users, settings["homes"])
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}
+        live["links"] = for_pages(settings, view)
         if notice := read_text(NOTICE):
             live["notice"] = notice
         write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
@@ -45,21 +57,25 @@ class Hub(Controller):
         add_cluster(settings, view)
         if oidc := settings["hub"].get("oidc"):
             oidc.update(site_network())
-        now, inputs = time.monotonic(), (settings, prefix, kubernetes)
+        set_open_ports("jupyterhub", [int(settings["port"])])
+        self.port_warnings = forward(is_wanted="apps" not in settings["roles"])
+        now, inputs = time.monotonic(), (settings, prefix, kubernetes, self.renewal.successes)
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deployed_at = inputs, now, 0
         # Daily by the wall clock, to renew the certificate in time.
         is_due = abs(time.time() - self.deployed_at) > DAY_S
-        if kubernetes.get("acts_for") and is_due and not is_upgrading(view):
-            deploy(settings, prefix, kubernetes["issue"])
+        if not kubernetes.get("acts_for"):
+            self.certificate, self.is_rolling = {}, False
+        elif is_due and not is_upgrading(view):
+            self.certificate = deploy(settings, prefix, self.renewal.load(settings))
             self.changed_at, self.deployed_at, self.is_rolling = now, time.time(), True
-        # The old pod still answers for a moment.
-        if self.is_rolling:
-            rollout = kubectl("rollout", "status", "deployment/hub", "--watch=false")
-            self.is_rolling = "successfully rolled out" not in rollout
         answers = is_answering(settings)
         self.has_answered |= answers
+        if self.is_rolling and answers:
+            self.is_rolling = not self.has_rolled_out(settings)
         if answers and not self.is_rolling:
+            if self.certificate:
+                self.renewal.start_if_due()
             return
         is_starting = now - self.changed_at < STARTUP_S
         if is_starting and (answers or not self.has_answered):
@@ -68,13 +84,29 @@ class Hub(Controller):
         self.grace_s = STARTUP_S if is_starting else Controller.grace_s
         raise Failure("the hub does not answer; see: kubectl -n jupyter describe pods")
 
+    def has_rolled_out(self, settings: Values) -> bool:
+        """The old pod still answers for a moment, and a running one with its old certificate."""
+        rollout = kubectl("rollout", "status", "deployment/hub", "--watch=false")
+        if "successfully rolled out" not in rollout:
+            return False
+        if not (is_current := is_serving(settings, self.certificate["fingerprint"])):
+            refresh_pod()
+        return is_current
+
     def values(self, view: View) -> Values:
         settings = read_json(SETTINGS) or {}
         environment = view.local.get("environments", {}).get("jupyter", {})
-        status = (url := url_of(settings, view)) and f"{url}, or the same port of any node"
+        urls = urls_of(settings, view) if settings else []
+        health = protection(settings, environment)
+        renewal = self.renewal.warnings() if self.certificate else []
+        health["warnings"] = [*renewal, *health["warnings"], *self.port_warnings][:4]
+        is_served = self.certificate and not self.is_rolling
         return {
             "program": PROGRAM,
-            "status": status,
-            "invitation_url": url and f"{url}/hub/invite",
-            "protection": protection(settings, environment),
+            "status": ", or ".join(urls) or None,
+            "urls": urls,
+            "invitation_url": f"{urls[0]}/hub/invite" if urls else None,
+            "other_invitation_urls": [f"{url}/hub/invite" for url in urls[1:]],
+            "certificate": self.certificate | self.renewal.result() if is_served else None,
+            "protection": health,
         }

@@ -6,8 +6,8 @@ import ssl
 from typing import Any
 
 from cluster_os import site_proxy
-from cluster_os.system import Failure, read_text
-from cluster_os.view import Node, View
+from cluster_os.system import Failure, Waiting, read_text
+from cluster_os.view import Node, Values, View
 
 from .certificate import load_certificate
 
@@ -64,17 +64,22 @@ def kubernetes_nodes(view: View) -> list[Node]:
     return [node for node in nodes if reported.get(node.id, {}).get("node_roles")]
 
 
+def shared_address(view: View) -> Values:
+    """What the role address publishes, with the names that any node has found to be taken."""
+    if "address" not in view.published:
+        return {"names": [], "address": "", "taken": []}
+    nodes = [view.me, *(node for node in view.nodes.values() if node.is_up)]
+    if not (found := [v for n in nodes if (v := view.published["address"].get(n.id))]):
+        raise Waiting("waiting for the cluster's name")
+    return found[0] | {"taken": [name for each in found for name in each["taken"]]}
+
+
 def add_cluster(settings: dict[str, Any], view: View) -> None:
     """Adds the settings that depend on other nodes."""
-    for node in kubernetes_nodes(view):
-        settings["names"] += [node.name, node.lan_address]
+    nodes, shared = kubernetes_nodes(view), shared_address(view)
+    settings["names"] += [*shared["names"], *filter(None, [shared["address"]])]
+    settings["node_names"] = [node.name for node in nodes]
+    settings["addresses"] = [node.lan_address for node in nodes if ":" not in node.lan_address]
     # The view has the hooks of every role that is on, also of one that runs on other nodes only.
     if "slurm" in view.hooks:
         settings["hub"]["has_slurm"] = True
-
-
-def url_of(settings: dict[str, Any], view: View) -> str | None:
-    host = next((node.lan_address for node in kubernetes_nodes(view) if node.is_up), None)
-    if not settings or settings["url"] or not host:
-        return settings.get("url") or None
-    return f"https://{f'[{host}]' if ':' in host else host}:{settings['port']}"

@@ -3,6 +3,7 @@
 from typing import Any
 from urllib.parse import quote, urlencode
 
+from links import hub_urls
 from node import ErrorPage, gate, node_file
 from overview import Page
 
@@ -74,7 +75,7 @@ class CoursePage(Page):
     def handout_link(self, handout: dict[str, str]) -> str:
         query = {key: handout[key] for key in ("repo", "branch")}
         query["urlpath"] = f"lab/tree/{handout['name']}"
-        page = f"https://{self.request.host}{self.hub.base_url}user-redirect/git-pull"
+        page = f"{hub_urls(self)[0]}{self.hub.base_url}user-redirect/git-pull"
         return f"{page}?{urlencode(query, safe='/')}"
 
     async def show(self, template: str, **values: object) -> None:

@@ -1,5 +1,6 @@
 """The hub's configuration."""
 
+import os
 from pathlib import Path
 
 import assignment_pages
@@ -7,7 +8,7 @@ import class_page
 import overview
 import saved_replies
 import student_page
-from certificate import CertificateHandler, is_issued_by_cluster
+from certificate import CertificateHandler, has_retired_authority, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
 from course_requests import courses_of, courses_taken
 from help_pages import HelpHandler
@@ -23,6 +24,7 @@ c = get_config()  # type: ignore[name-defined]  # noqa: F821
 c.JupyterHub.bind_url = "https://0.0.0.0:8443"
 c.JupyterHub.ssl_cert = c.JupyterHub.ssl_key = "/secret/tls.pem"
 c.JupyterHub.proxy_class = PatientProxy
+os.environ["NODE_OPTIONS"] = "--import /config/proxy/index.mjs"
 c.JupyterHub.hub_bind_url = "http://0.0.0.0:8081"
 c.JupyterHub.hub_connect_url = "http://10.43.0.80:8081"
 c.JupyterHub.cookie_secret = bytes.fromhex(Path("/secret/cookie").read_text())
@@ -38,7 +40,8 @@ c.JupyterHub.named_server_limit_per_user = 3
 c.JupyterHub.template_vars = {
     "cluster_name": lambda _user: SETTINGS.get("name") or "Cluster-OS",
     "notice": lambda _user: SETTINGS.get("notice"),
-    "offers_certificate": is_issued_by_cluster(),
+    "offers_certificate": lambda _user: is_issued_by_cluster(),
+    "has_retired_authority": lambda _user: has_retired_authority(),
 }
 c.JupyterHub.authenticator_class = ClusterAuthenticator
 if oidc := SETTINGS.get("oidc"):

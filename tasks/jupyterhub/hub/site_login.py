@@ -7,6 +7,7 @@ from urllib.parse import urlsplit
 import certifi
 import jwt
 from claims import check_issuer, identity
+from links import login_url
 from logins import ClusterAuthenticator
 from node import SETTINGS, ErrorPage, gate
 from oauthenticator.generic import GenericOAuthenticator
@@ -40,6 +41,9 @@ def request_options() -> dict[str, Any]:
 
 class SiteLoginHandler(OAuthLoginHandler):
     async def get(self) -> None:
+        # The provider returns to the one name that it knows, so the login's cookie must be set there.
+        if (url := login_url(self)) != f"https://{self.request.host}":
+            return self.redirect(url + self.request.uri)
         await self.authenticator.discover()
         super().get()
 
@@ -57,7 +61,7 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
         return f"{base_url}login"
 
     def get_callback_url(self, handler: Any = None) -> str:
-        return f"https://{handler.request.host}{handler.hub.base_url}oauth_callback"
+        return f"{login_url(handler)}{handler.hub.base_url}oauth_callback"
 
     def get_handlers(self, hub: Any) -> list[tuple[str, Any]]:
         own = [("/oauth_login", SiteLoginHandler), ("/oauth_callback", OAuthCallbackHandler)]

@@ -13,12 +13,23 @@ argument_specs:
         default: 30443
         context: {min: 30000, max: 32767}
       jupyterhub_names:
-        description: DNS names for the certificate, besides the nodes' names and addresses.
+        description: Further DNS names for the hub's own certificate. Links have the first, unless `hub_name` is set.
         type: list
         context:
           strict: true
           takes: 'a list such as [hub.example.org]'
-          on_change: &restart the hub restarts; notebooks keep running, and browsers reconnect
+          on_change: a new name gets a new authority, which those who installed the old one have to install
+      jupyterhub_acme:
+        description: The ACME server for the hub's certificate. `cluster-os certificate acme` sets it, and tries it.
+        type: dict
+        options:
+          server: {type: str, required: true, context: {pattern: 'https://\S+', takes: an https URL, strict: true}}
+          email: {type: str, context: {pattern: '\S+@\S+', takes: an e-mail address, strict: true}}
+          ca: {type: str, context: {strict: true}}
+          dns: {type: str, context: {pattern: '[a-z0-9]+', takes: 'a plugin of certbot, such as rfc2136', strict: true}}
+          dns_wait: {type: int, context: {unit: seconds, min: 0, max: 1800}}
+          request: {type: str, context: {strict: true}}
+        context: {strict: true, also: [null]}
       jupyterhub_admins:
         description: >-
           Users who may open everybody's notebooks, and see use and backups. One who is taken off the list stays admin
@@ -83,7 +94,7 @@ argument_specs:
         context:
           pattern: '([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*'
           takes: 'a DNS name in lowercase, such as hub.example.org'
-          on_change: *restart
+          on_change: &restart the hub restarts; notebooks keep running, and browsers reconnect
       jupyterhub_oidc:
         description: The site's login. It needs `issuer`, `client_id` and the role's secret `oidc_secret`.
         type: dict

@@ -1,4 +1,4 @@
-"""cluster-os-kubernetes [serve] | stop | end-pods | leave | purge | snapshot | issue NAME...
+"""cluster-os-kubernetes [serve] | stop | end-pods | leave | purge | snapshot
 cluster-os-kubernetes rotate-keys | recover [SNAPSHOT [TOKEN_FILE]]"""
 
 import os
@@ -17,8 +17,6 @@ def main(words: list[str]) -> int:
     match words:
         case [] | ["serve"]:
             Service().run(ROLE)
-        case ["issue", subject, *names]:
-            print(operations.issue(subject, names), end="")
         case ["backup", verb, folder]:
             return hooks.backup(verb, Path(folder))
         case ["leave"] | ["maintenance", "leave", _]:

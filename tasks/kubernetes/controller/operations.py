@@ -15,7 +15,6 @@ from pathlib import Path
 from cluster_os.system import Failure, log, write_file
 from cluster_os.view import View, read_view
 
-from . import pki
 from .common import RECOVERY_LOCK, ROLE, STATE, read_settings, systemctl
 from .member import LEAVING, Member, distribution_of
 from .plan import Plan, stored_plan
@@ -106,11 +105,6 @@ def server() -> Member:
 
 def snapshot() -> Path:
     return distribution_of(server().distribution).snapshot()
-
-
-def issue(subject: str, names: list[str]) -> str:
-    """A certificate with its key, for another role's server."""
-    return pki.issue(distribution_of(server().distribution).server_authority, subject, names=names)
 
 
 @contextmanager

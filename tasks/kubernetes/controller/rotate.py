@@ -21,6 +21,8 @@ STALE = (
     b"/kube-root-ca.crt",
     b"/configmaps/kube-system/extension-apiserver-authentication",
     b"/secrets/jupyter/hub",
+    b"/secrets/jupyter/hub-authority",
+    b"/secrets/jupyter/hub-acme",
 )
 # In protobuf: a Secret's third field, of 35 bytes.
 TOKEN_TYPE = b"\x1a\x23kubernetes.io/service-account-token"

@@ -22,7 +22,6 @@ from .common import (
     RECOVERY_LOCK,
     ROLE,
     STATE,
-    TOOL,
     Settings,
     answers,
     read_settings,
@@ -329,7 +328,6 @@ class Service(Controller):
             },
             "local_values": {
                 "acts_for": serving if is_actor else "",
-                "issue": [f"{TOOL}/cluster-os-kubernetes", "issue"],
                 "api": {"address": "127.0.0.1", "port": LOCAL_PORT, **CREDENTIALS}
                 if member.cluster
                 else None,

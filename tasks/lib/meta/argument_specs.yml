@@ -24,18 +24,28 @@ argument_specs:
         type: float
         default: 25
         context: {unit: percent, min: 1, max: 90, read_by: [users, slurm, kubernetes]}
+      hub_name:
+        description: >-
+          The cluster's name in links, in its certificate and for the site's login. The cluster answers for a name in
+          `.local` itself; any other needs the site's DNS.
+        type: str
+        context:
+          pattern: '((?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?[.])+[a-z][a-z0-9-]{0,62})?'
+          takes: a name in lowercase, such as physics.local or hub.example.edu
+          on_change: a new name gets a new authority, which those who installed the old one have to install
+          read_by: [address, jupyterhub]
       lan_address:
         description: >-
-          A free address of the nodes' network, outside the DHCP range, which the role `apps` keeps on a live node.
+          A free address of the nodes' network, outside the DHCP range, which the role `address` keeps on a live node.
         type: str
         context:
           pattern: '(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](?!$)|$)){4})?'
           takes: an IPv4 address such as 192.168.1.240
-          read_by: [apps, jupyterhub]
+          read_by: [address, apps, jupyterhub]
       lan_name:
-        description: The cluster's name, answered by mDNS.
+        description: A further name that the cluster answers for by mDNS. Links have it unless `hub_name` is set.
         type: str
         context:
           pattern: '([a-z0-9][a-z0-9-]{0,62}[.]local)?'
-          takes: a name such as cluster.local
-          read_by: [apps, jupyterhub]
+          takes: a name such as physics.local
+          read_by: [address, jupyterhub]

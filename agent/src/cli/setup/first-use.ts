@@ -9,6 +9,7 @@ import { nearest } from '../../shared/value/did-you-mean.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
 import { checkEntry } from '../users/entries.ts'
 import { keysIn } from '../users/key-file.ts'
+import { addressSteps, askAddress, showAddressSteps } from './address.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import { KEYS_CREATED, type Target } from './keys.ts'
 import type { Step } from './steps.ts'
@@ -36,6 +37,7 @@ export async function askFirstUse(
   else if ((dialog.flags.timezone ?? 'keep') !== 'keep') {
     refuse(`--timezone needs the service ${role}`, 'add it to --services, or leave the flag out')
   }
+  if (dialog.state.answers.method !== 'live') await askAddress(target, dialog)
 }
 
 function askSshKey(isForRoot: boolean, dialog: Dialog): Promise<string> {
@@ -94,9 +96,11 @@ export function firstUseSteps(target: Target, host: string, dialog: Dialog): Ste
       ? [set('title', JSON.stringify(target.name), 'name the cluster on its web pages')]
       : []),
     ...(timezone === 'keep' ? [] : [set('timezone', timezone, 'set the time zone')]),
+    ...addressSteps(target, via, dialog),
     ...(user === 'none' ? [] : [userStep(user, via, dialog)]),
     ...(lacksEnvironment && dialog.flags.science !== false ? [environment] : []),
     { title: 'run test jobs', argv: ['cluster-os', 'selftest', '--wait', ...as, ...via] },
+    ...showAddressSteps(via, dialog),
   ]
 }
 

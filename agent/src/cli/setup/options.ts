@@ -21,6 +21,7 @@ export const SETUP_OPTIONS: readonly Option[] = [
   ['--user-password-file <file>', "file with that user's password"],
   ['--ssh-key <file>', 'public SSH key of that user, and of root after a stick; or none'],
   ['--timezone <zone>', "the nodes' time zone, or keep (that of this machine)"],
+  ['--address <what>', 'what the site gives: a spare IP address, a DNS name, both, or nothing'],
   ['--password-file <file>', "file with the password of the cluster's keys"],
   ['--services <names>', 'the built-in services of a new cluster: all, none or a list (all)'],
   [`--${DISTRIBUTION.role} <distribution>`, 'upstream (the default) or k3s'],
@@ -45,6 +46,7 @@ type Answered =
   | 'user'
   | 'sshKey'
   | 'timezone'
+  | 'address'
   | 'services'
   | 'leftOut'
 

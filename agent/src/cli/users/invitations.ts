@@ -22,21 +22,28 @@ import { type Entry, type UserFlags, withUsers } from './entries.ts'
 const csvCell = (text: string): string =>
   `"${text.replaceAll(new RegExp(formula.pattern, 'g'), "$1'").replaceAll('"', '""')}"`
 
-/** The hub's address: that of --url, or the `invitation_url` that a role publishes. */
-async function pageOf(flags: UserFlags, context: CommandContext): Promise<string> {
+/**
+ * The hub's address: that of --url, or the `invitation_url` that a role publishes. Any others are
+ * for a device that cannot resolve its name.
+ */
+async function pagesOf(flags: UserFlags, context: CommandContext): Promise<string[]> {
   const published = (await askMembers(flags, context))
     .filter(isPresent)
     .flatMap(({ details }) => Object.values(details?.cluster?.roles ?? {}))
-    .map(({ values }) => parseValues(values)?.['invitation_url'])
-    .find((each) => typeof each === 'string')
-  const url =
-    flags.url === undefined ? URL.parse(published ?? '') : URL.parse('/hub/invite', flags.url)
-  if (url?.protocol === 'https:') return url.href
+    .map(({ values }) => parseValues(values))
+    .find((each) => typeof each?.['invitation_url'] === 'string')
+  const urls =
+    flags.url === undefined
+      ? [published?.['invitation_url'], published?.['other_invitation_urls'] ?? []]
+          .flat()
+          .map((each) => (typeof each === 'string' ? URL.parse(each) : null))
+      : [URL.parse('/hub/invite', flags.url)]
+  if (urls.every((url) => url?.protocol === 'https:')) return urls.map(String)
   throw new ClusterError(
     'USAGE',
     "an invitation needs the hub's https address; nothing was changed",
     {
-      hint: 'wait until cluster-os status shows it, or give --url https://HOST:30443; without a hub, import with --no-invite',
+      hint: 'wait until cluster-os status shows it, or give --url https://NAME; without a hub, import with --no-invite',
     },
   )
 }
@@ -76,7 +83,7 @@ export async function applyWithInvitations(
   }
   const change = { document, name: 'users', hidesDifference: true }
   if (links.length === 0) return applyDocument(change, view, flags, context)
-  const page = await pageOf(flags, context)
+  const [page, ...otherPages] = await pagesOf(flags, context)
   const own = `version-${(view.version ?? 0) + 1}-${randomToken(2)}.csv`
   const file =
     flags.out === undefined
@@ -87,18 +94,20 @@ export async function applyWithInvitations(
   // Browsers do not send what follows the #, so no log gets the token.
   const rows = links.map(({ entry, token }) =>
     [entry.name, entry.comment ?? '', entry.email ?? '', `${page}#${token}`, until]
+      .concat(otherPages.map((other) => `${other}#${token}`))
       .map(csvCell)
       .join(','),
   )
+  const head = `Login,Name,Email,Link,Valid until${otherPages.map((_, at) => `,Other link ${at + 1}`).join('')}`
   const onSigned = (): void => {
     // Excel needs the BOM to read UTF-8.
-    putPrivate(
-      file,
-      Buffer.from(`\ufeffLogin,Name,Email,Link,Valid until\r\n${rows.join('\r\n')}\r\n`),
-    )
+    putPrivate(file, Buffer.from(`\ufeff${[head, ...rows].join('\r\n')}\r\n`))
     context.write(
       `invitations: ${escapeLine(file)}\nSend each person their own link. It works once, until ${until}.\n`,
     )
+    if (otherPages.length > 0) {
+      context.write('Add their other links, for a device that does not find the name.\n')
+    }
     if (flags.wait !== true) {
       context.write('The links work once the nodes have the change: cluster-os status --wait\n')
     }

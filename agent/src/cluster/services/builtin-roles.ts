@@ -44,6 +44,8 @@ export interface ServiceFacts {
   readonly help?: Readonly<Record<string, readonly string[]>>
   /** Unless the configuration names this service, it is on wherever that one is. */
   readonly comes_with?: string
+  /** A module in its `commands`, whose `upgradeNotice` gives lines for `upgrade` to print. */
+  readonly upgrade_notice?: string
   /** See providers.ts. */
   readonly provides?: Readonly<Record<string, object>>
 }

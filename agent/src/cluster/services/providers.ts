@@ -19,6 +19,8 @@ interface Duties {
   readonly timezone: { readonly setting: string }
   /** Where `setup` stores the name of a cluster that it creates, for its web pages. */
   readonly title: { readonly setting: string }
+  /** Where `setup` stores the cluster's name and spare address, and the command that shows them. */
+  readonly address: { readonly name: string; readonly ip: string; readonly command: string }
   /** `cluster init` has a flag for it, which is named after the role. */
   readonly distribution: {
     readonly setting: string
