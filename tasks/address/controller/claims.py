@@ -1,7 +1,7 @@
 """Which of the cluster's names another machine answers for."""
 
 from collections.abc import Collection
-from ipaddress import ip_address
+from ipaddress import IPv4Address
 
 # Longer than a failover or a restart of the other machine, which must not lose its name by that.
 SILENCE_S = 600
@@ -17,7 +17,7 @@ class Claims:
         """The first keeps a name. Of two that have begun at once, the lower address does."""
         if name not in self.names or address == own or address in ours:
             return
-        if not self.is_answering or name in self._others or ip_address(address) < ip_address(own):
+        if not self.is_answering or name in self._others or IPv4Address(address) < IPv4Address(own):
             self._others[name] = address, now
 
     def taken(self, now: float) -> dict[str, str]:

@@ -18,10 +18,11 @@ export interface Order {
   readonly secrets?: { readonly acme_account?: string; readonly acme_dns?: string }
 }
 
+const unquoted = (value: string): string => value.replace(/^(["'])(.*)\1$/, '$2')
+
 /** The lines `KEY = VALUE` or `KEY: VALUE` of a file. Its text is secret, so no error shows it. */
 function entriesIn(file: string): Map<string, string> {
   const lines = readText(file).matchAll(/^\s*([A-Za-z][\w-]*)[ \t]*[=:][ \t]*(.*?)\s*$/gm)
-  const unquoted = (value: string): string => value.replace(/^(["'])(.*)\1$/, '$2')
   return new Map([...lines].map(([, key = '', value = '']) => [key.toLowerCase(), unquoted(value)]))
 }
 
@@ -62,7 +63,7 @@ export async function orderOf(server: string | undefined, flags: AcmeFlags, hub:
     if (!present || (email ?? account ?? ca ?? flags.dns ?? dnsWait) !== undefined) {
       refuse("the ACME server's URL is missing", usage)
     }
-    return { setting: { ...(present as object), request } } satisfies Order
+    return { setting: { ...present, request } } satisfies Order
   }
   if (URL.parse(server)?.protocol !== 'https:') refuse(`${server} is not an https URL`, usage)
   if (!(hub.setting('hub_name') || hub.setting('jupyterhub_domain'))) {

@@ -85,6 +85,8 @@ async function fromPkcs7(base64: string): Promise<X509Certificate[] | undefined>
   return code === 0 ? [...stdout.matchAll(BLOCK)].map(([it]) => new X509Certificate(it)) : undefined
 }
 
+const isLocked = ({ stderr }: { stderr: string }): boolean => /invalid password/i.test(stderr)
+
 /** Older Windows encrypts with RC2, which OpenSSL 3 reads only on request. */
 async function fromPfx(bytes: Buffer, file: string, password: Password) {
   const open = async (given: string) => {
@@ -92,7 +94,6 @@ async function fromPfx(bytes: Buffer, file: string, password: Password) {
     const ended = await openssl(words, bytes, given)
     return /unsupported/.test(ended.stderr) ? openssl(`${words} -legacy`, bytes, given) : ended
   }
-  const isLocked = ({ stderr }: { stderr: string }): boolean => /invalid password/i.test(stderr)
   let ended = await open('')
   if (isLocked(ended)) ended = await open(await password())
   if (isLocked(ended)) wrongPassword(file)
@@ -179,7 +180,8 @@ export function checkCertificate(
     const hint = `${again}, or rename the hub: cluster-os config set vars.hub_name NAME`
     refuse(`the certificate is for ${has}, and not for ${name}`, hint)
   }
-  if (own.keyUsage?.includes(SERVER_AUTH) === false) {
+  // Without the extension, it is for any purpose.
+  if (own.keyUsage && !own.keyUsage.includes(SERVER_AUTH)) {
     refuse('the certificate is not for a web server', again)
   }
   if ((key.asymmetricKeyDetails?.modulusLength ?? MIN_RSA_BITS) < MIN_RSA_BITS) {

@@ -126,7 +126,7 @@ class Job {
     checkCertificate(site, this.#names(own), 1000 * nowS())
     const secrets = this.#sealed({
       tls_certificate: site.chain.join(''),
-      tls_key: String(site.key.export({ type: 'pkcs8', format: 'pem' })),
+      tls_key: site.key.export({ type: 'pkcs8', format: 'pem' }),
     })
     await this.use({ secrets }, ({ fingerprint }) => fingerprint === own.fingerprint256)
     if (site.chain.length > 1 || own.subject === own.issuer) return

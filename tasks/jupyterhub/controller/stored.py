@@ -22,9 +22,9 @@ class Secret:
 
     def __init__(self, name: str) -> None:
         found = kubectl("get", "secret", name, "--ignore-not-found", "--output=json")
-        new = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
+        new: Any = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
         self._object: dict[str, Any] = json.loads(found) if found else new
-        encoded = self._object.get("data", {})
+        encoded: dict[str, str] = self._object.get("data", {})
         self.data = {key: base64.b64decode(text).decode() for key, text in encoded.items()}
 
     def write(self, data: dict[str, str]) -> None:

@@ -43,7 +43,8 @@ class SiteLoginHandler(OAuthLoginHandler):
     async def get(self) -> None:
         # The provider returns to the one name that it knows, so the login's cookie must be set there.
         if (url := login_url(self)) != f"https://{self.request.host}":
-            return self.redirect(url + self.request.uri)
+            self.redirect(url + self.request.uri)
+            return
         await self.authenticator.discover()
         super().get()
 
