@@ -23,7 +23,10 @@ test.before(() => lab.start())
 test.after(() => lab.cluster.started.remove())
 
 test('a new cluster becomes healthy, and status names the hub', async () => {
-  assert.match(await lab.node.read('cluster-os status'), /https:\/\/172\.29\.[\d.]+:30443/)
+  assert.match(
+    await lab.node.read('cluster-os status'),
+    /https:\/\/[\w-]+\.local, or https:\/\/172\./,
+  )
   assert.match((await lab.cluster.ready('kubernetes')).leader ?? '', /^node\d$/)
 })
 

@@ -6,7 +6,7 @@ import { ensurePrograms } from '../../tooling/programs.ts'
 import { CONVERGED_MS } from './cluster.ts'
 
 /** `rules`: for Chromium's resolver, before the one that refuses all names. */
-export async function openBrowser(rules = ''): Promise<Browser> {
+export async function openBrowser(rules = '', home?: string): Promise<Browser> {
   await ensurePrograms({
     chromium: 'chromium',
     '/usr/share/fonts/truetype/dejavu': 'fonts-dejavu-core',
@@ -14,6 +14,7 @@ export async function openBrowser(rules = ''): Promise<Browser> {
   return chromium.launch({
     executablePath: '/usr/bin/chromium',
     args: [`--host-resolver-rules=${rules}MAP * ~NOTFOUND, EXCLUDE 172.29.*`, '--no-proxy-server'],
+    ...(home && { env: { HOME: home } }),
     timeout: CONVERGED_MS,
   })
 }

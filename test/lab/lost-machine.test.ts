@@ -89,7 +89,8 @@ test('the backups get a new key and password, and the old password opens nothing
 
 test("Kubernetes and the hub get new keys, and keep the cluster's objects", async () => {
   const keys = `cd ${STATE}/server; sha256sum ca.key etcd.key proxy.key accounts.key
-    kubectl -n jupyter get secret hub -o jsonpath='{.data.cookie}'`
+    kubectl -n jupyter get secret hub -o jsonpath='{.data.cookie}'; echo
+    kubectl -n jupyter get secret hub-authority -o jsonpath='{.data.key}'`
   const token = `{"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/service-account-token",
     "metadata": {"name": "token", "annotations": {"kubernetes.io/service-account.name": "default"}}}`
   const asThief = `curl -sk -o /dev/null -w '%{http_code}' --cert /root/stolen.pem https://127.0.0.1:6443/api`
@@ -100,7 +101,8 @@ test("Kubernetes and the hub get new keys, and keep the cluster's objects", asyn
   const before = (await survivor().read(keys)).split('\n')
   const [, words = ''] = /cluster-os (.*) --via/.exec(await listed('rotate-keys')) ?? []
   await lab.fromOutside(...words.split(' '))
-  const hub = `curl -sf -m 5 --cacert ${STATE}/server-ca.crt ${lab.hubUrl}/hub/health`
+  const hub = `curl -sfk -m 5 ${lab.hubUrl}/hub/cluster.crt -o /root/hub.crt &&
+    curl -sf -m 5 --cacert /root/hub.crt ${lab.hubUrl}/hub/health`
   await untilThere(lab.node, hub)
   await untilThere(survivor(), hub)
   await lab.cluster.ready('kubernetes')

@@ -54,7 +54,11 @@ async function authorityIn(file: string): Promise<string> {
 }
 
 /** Without a server, the present order is repeated. */
-export async function orderOf(server: string | undefined, flags: AcmeFlags, hub: Hub) {
+export async function orderOf(
+  server: string | undefined,
+  flags: AcmeFlags,
+  hub: Hub,
+): Promise<Order> {
   const request = randomToken(4)
   const present = hub.setting('jupyterhub_acme')
   const { email, account, ca, dnsWait } = flags
@@ -63,7 +67,7 @@ export async function orderOf(server: string | undefined, flags: AcmeFlags, hub:
     if (!present || (email ?? account ?? ca ?? flags.dns ?? dnsWait) !== undefined) {
       refuse("the ACME server's URL is missing", usage)
     }
-    return { setting: { ...present, request } } satisfies Order
+    return { setting: { ...present, request } }
   }
   if (URL.parse(server)?.protocol !== 'https:') refuse(`${server} is not an https URL`, usage)
   if (!(hub.setting('hub_name') || hub.setting('jupyterhub_domain'))) {

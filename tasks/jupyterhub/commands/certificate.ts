@@ -43,6 +43,7 @@ interface Flags extends ConfigFlags, AcmeFlags {
 /** From the acting server's controller, once the hub presents it. */
 interface Served {
   readonly kind: 'own' | 'site' | 'acme'
+  readonly node: string
   readonly ends: number
   readonly fingerprint: string
   readonly authority: string
@@ -60,7 +61,7 @@ const SECRETS = ['tls_certificate', 'tls_key', 'acme_dns', 'acme_account']
 const ORIGINS = {
   own: "the hub's own authority",
   site: 'the site',
-  acme: 'ACME, renewed by itself',
+  acme: 'ACME',
 }
 const POLL_MS = 1000
 /** Above certbot's limit in controller/acme.py, with the longest wait for DNS. */
@@ -104,6 +105,7 @@ class Job {
     const lines = [
       `the certificate is from ${ORIGINS[served.kind]}`,
       `valid until: ${dayOf(new Date(1000 * served.ends))}`,
+      ...(served.kind === 'site' ? [] : [`renewed in time, at present by ${served.node}`]),
       ...(served.authority ? [`SHA-256 fingerprint of the authority: ${served.authority}`] : []),
       ...(served.error ? [`the last renewal has failed: ${served.error}`] : []),
     ]
@@ -144,8 +146,8 @@ class Job {
     this.#context.writeError('asking the ACME server; this can take a few minutes\n')
     const isAnswer = ({ request }: Served): boolean => request === setting.request
     try {
-      const { error } = await this.use(trial, isAnswer)
-      const hint = `certbot's whole output is in the log: cluster-os logs NODE, of the leader of kubernetes`
+      const { error, node } = await this.use(trial, isAnswer)
+      const hint = `certbot's whole output is on ${node}: journalctl -u cluster-os-jupyterhub`
       if (error) throw new ClusterError('HOST_STATE', `no certificate: ${error}`, { hint })
     } catch (error) {
       if (this.#context.signal.aborted || !(await this.#change(earlier))) throw error

@@ -100,13 +100,13 @@ class Hub(Controller):
         health = protection(settings, environment)
         renewal = self.renewal.warnings() if self.certificate else []
         health["warnings"] = [*renewal, *health["warnings"], *self.port_warnings][:4]
-        is_served = self.certificate and not self.is_rolling
+        certificate = self.certificate | self.renewal.result() | {"node": view.me.name}
         return {
             "program": PROGRAM,
             "status": ", or ".join(urls) or None,
             "urls": urls,
             "invitation_url": f"{urls[0]}/hub/invite" if urls else None,
             "other_invitation_urls": [f"{url}/hub/invite" for url in urls[1:]],
-            "certificate": self.certificate | self.renewal.result() if is_served else None,
+            "certificate": certificate if self.certificate and not self.is_rolling else None,
             "protection": health,
         }

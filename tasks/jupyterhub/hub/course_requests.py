@@ -75,10 +75,11 @@ class CoursePage(Page):
     def handout_link(self, handout: dict[str, str]) -> str:
         query = {key: handout[key] for key in ("repo", "branch")}
         query["urlpath"] = f"lab/tree/{handout['name']}"
-        page = f"{hub_urls(self)[0]}{self.hub.base_url}user-redirect/git-pull"
+        page = f"{self.hub.base_url}user-redirect/git-pull"
         return f"{page}?{urlencode(query, safe='/')}"
 
     async def show(self, template: str, **values: object) -> None:
+        values["hub_url"] = hub_urls(self)[0]
         await super().show(
             template, lab_link=self.lab_link, handout_link=self.handout_link, **values
         )

@@ -8,7 +8,7 @@ from cluster_os.view import Node, View
 
 from ..controller.deploy import restart_digest
 from ..controller.health import LOCKED, is_answering, protection
-from ..controller.settings import add_cluster, check_settings, kubernetes_nodes, url_of
+from ..controller.settings import add_cluster, check_settings
 
 
 @pytest.mark.parametrize(("days", "count"), [(29, 1), (31, 0)])
@@ -17,7 +17,17 @@ def test_a_sites_certificate_warns_30_days_ahead(days, count):
         f"openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=hub -days {days}"
     )
     warnings = protection({"certificate": run(*command.split())}, {})["warnings"]
-    assert ["cluster-os config seal" in each["fix"] for each in warnings] == [True] * count
+    assert ["certificate install" in each["fix"] for each in warnings] == [True] * count
+
+
+def test_a_sites_certificate_for_another_name_warns():
+    command = (
+        "openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=hub.test -days 99"
+    )
+    settings = {"certificate": run(*command.split()), "name": "hub.test"}
+    assert protection(settings, {})["warnings"] == []
+    [warning] = protection(settings | {"name": "new.test"}, {})["warnings"]
+    assert "not for the name new.test" in warning["what"]
 
 
 def test_the_node_port_is_not_probed_while_the_hub_has_no_pod(monkeypatch):
@@ -44,24 +54,12 @@ def test_an_old_hub_warns_unless_the_new_one_is_being_built(tmp_path, version, s
     assert [f"JupyterHub {version}," in each["what"] for each in warnings] == [True] * count
 
 
-def test_the_url_follows_a_death_and_the_certificates_names_do_not():
-    nodes = [
-        Node("a", "a", "", lan_address="10.0.0.1"),
-        Node("b", "b", "", "down", lan_address="10.0.0.2"),
-        Node("c", "c", "", lan_address="fd00::3"),
-    ]
-    inside = {name: {"node_roles": ["k8s-node"]} for name in "bc"}
-    view = View(nodes[0], {node.id: node for node in nodes}, published={"kubernetes": inside})
-    assert kubernetes_nodes(view) == nodes[1:]
-    assert url_of({"url": "", "port": 30443}, view) == "https://[fd00::3]:30443"
-    assert url_of({"url": "https://hub:30443"}, view) == "https://hub:30443"
-    assert url_of({}, view) is None
-
-
 @pytest.mark.parametrize(("role", "has_slurm"), [("slurm", True), ("shared", False)])
 def test_the_hub_offers_slurm_that_runs_on_other_nodes_only(role: str, has_slurm: bool) -> None:
     hub = {"has_slurm": False}
-    add_cluster({"hub": hub}, View(Node("a", "a", ""), {}, hooks={role: {"backup": "/hook"}}))
+    add_cluster(
+        {"hub": hub, "names": []}, View(Node("a", "a", ""), {}, hooks={role: {"backup": "/hook"}})
+    )
     assert hub["has_slurm"] is has_slurm
 
 

@@ -46,7 +46,9 @@ async function publishHandout(lab: ServicesLab, teacher: Page): Promise<string> 
   await teacher.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   await link(teacher, 'Copy link: week1').click()
   await teacher.getByText('Copied').waitFor()
-  return teacher.evaluate<string>('navigator.clipboard.readText()')
+  const copied = new URL(await teacher.evaluate<string>('navigator.clipboard.readText()'))
+  assert.match(copied.host, /\.local$/)
+  return copied.pathname + copied.search
 }
 
 async function release(teacher: Page): Promise<void> {
@@ -171,7 +173,7 @@ async function endLesson(lab: ServicesLab, page: Page): Promise<void> {
   }
   for (const node of lab.nodes) await untilThere(node, '! pgrep -u lise,otto')
   await button(page, 'New link: sam').click()
-  assert.match(await page.innerText('#link'), /^https:\/\/[\d.]+:30443\/hub\/invite#\w{32}$/)
+  assert.match(await page.innerText('#link'), /^https:\/\/[\w-]+\.local\/hub\/invite#\w{32}$/)
 }
 
 async function handInOtherWork(lab: ServicesLab, page: Page): Promise<void> {

@@ -135,12 +135,12 @@ async function assertHelp(page: Page): Promise<void> {
 
 async function assertCertificate(lab: ServicesLab): Promise<void> {
   const { node } = lab
-  const authority = '/var/lib/cluster-os-kubernetes/server-ca.crt'
+  const authority = '/root/hub.crt'
+  assert.match(await node.read(`curl -sk ${lab.hubUrl}/hub/login`), /href="\/hub\/cluster\.crt"/)
+  await node.read(`curl -fsk ${lab.hubUrl}/hub/cluster.crt -o ${authority}`)
+  await node.read(`! cmp -s ${authority} /var/lib/cluster-os-kubernetes/server-ca.crt`)
   for (const { ipv4 } of lab.nodes) {
     const verify = `-CAfile ${authority} -verify_ip ${ipv4} -verify_return_error`
     await node.read(`openssl s_client -connect ${ipv4}:30443 ${verify} </dev/null 2>&1`)
   }
-  assert.match(await node.read(`curl -sk ${lab.hubUrl}/hub/login`), /href="\/hub\/cluster\.crt"/)
-  const offered = await node.read(`curl -sk ${lab.hubUrl}/hub/cluster.crt`)
-  assert.equal(offered, await node.read(`cat ${authority}`))
 }

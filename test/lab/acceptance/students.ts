@@ -7,15 +7,21 @@ import type { ServicesLab } from './lab.ts'
 
 export const PASSWORD = 'zwölf $(id) "Äpfel"'
 
+/** Each row's first link, for a browser that resolves no name: ../address/sites.ts follows the real ones. */
+async function linksIn(lab: ServicesLab, rows: string): Promise<string[]> {
+  const text = await lab.node.read(`grep '${rows}' /root/links.csv || :`)
+  return [...text.matchAll(/^.*?(\/hub\/invite#\w+)/gm)].map(([, path]) => `${lab.hubUrl}${path}`)
+}
+
 /** Runs a user command that invites, and gives the links. */
 export async function linksOf(lab: ServicesLab, words: string): Promise<string[]> {
   await lab.operator.operated(`user ${words} --out /root/links.csv --force`)
-  return (await lab.node.read('cat /root/links.csv')).match(/https:[^"]+/g) ?? []
+  return linksIn(lab, '^"')
 }
 
 /** From the last `linksOf`. */
-export const linkOf = (lab: ServicesLab, name: string): Promise<string> =>
-  lab.node.read(`grep '^"${name}"' /root/links.csv | grep -o 'https:[^"]*'`)
+export const linkOf = async (lab: ServicesLab, name: string): Promise<string> =>
+  (await linksIn(lab, `^"${name}"`))[0] ?? ''
 
 /** student.0, student.1 and so on. */
 export async function importClass(lab: ServicesLab, count: number): Promise<string[]> {

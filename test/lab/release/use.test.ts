@@ -18,7 +18,7 @@ import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
 import { ownSoftwareTests } from '../acceptance/own-software.ts'
 import { fullMemoryTests, privacyTests } from '../acceptance/privacy.ts'
 import { projectTests } from '../acceptance/projects.ts'
-import { restorePageTests } from '../acceptance/restore-page.ts'
+import { certificateTests } from '../address/certificates.ts'
 import { assertNothingPending } from '../costs.ts'
 import { addReleaseDisk } from './disk.ts'
 
@@ -47,6 +47,7 @@ classroomTests(test, lab)
 deletingTests(test, lab)
 assignmentTests(test, lab)
 hubProxyTests(test, lab)
+certificateTests(test, lab)
 healthTests(test, lab)
 crowdTests(test, lab)
 

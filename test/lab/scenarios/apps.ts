@@ -327,17 +327,22 @@ test('a user who leaves the group loses the access', async () => {
 })
 
 test("the holder of the address is killed: the hub's URL works, and a pod has its data elsewhere", async () => {
-  const holder = await cluster.leaderOf('apps')
+  const holder = await cluster.leaderOf('address')
   const [node] = cluster.up.filter((each) => each !== holder) as [TestNode]
   const authority = join(mkdtempSync(join(tmpdir(), 'apps-')), 'ca.crt')
-  await $`docker cp ${node.container}:/var/lib/cluster-os-kubernetes/server-ca.crt ${authority}`
+  await untilOutside(
+    curl(`-k -o ${authority} -w '%{http_code}' https://${address}/hub/cluster.crt`),
+    /^200$/,
+  )
   const hub = async (): Promise<void> => {
     const named = `--resolve room.local:443:${address} https://room.local`
     for (const url of [`https://${address}`, `https://${address}:30443`, named]) {
       await untilOutside(curl(`--cacert ${authority} ${url}/hub/login`), /JupyterHub/)
     }
-    const query = `from zeroconf import Zeroconf, AddressResolverIPv4; z = Zeroconf(interfaces=["${node.ipv4}"]); r = AddressResolverIPv4("room.local."); r.request(z, 3000); print(r.parsed_addresses())`
-    await untilThere(node, `/opt/cluster-os/apps/bin/python -c '${query}' | grep -F ${address}`)
+    await untilOutside(
+      curl(`-i --resolve room.local:80:${address} http://room.local`),
+      /: https:\/\/room/,
+    )
   }
   await hub()
   const preference = {
