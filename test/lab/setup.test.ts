@@ -104,7 +104,11 @@ test('unknown host keys and a machine that does not answer stop it before any ch
   const { exitCode, stdout } = await desk.sh(`${setup},root@${one.ipv4}:23 --accept-host-keys`)
   assert.match(stdout, /^ +ok .*debian 13 on amd64, .*\n +FAILED .*ECONNREFUSED/m)
   assert.equal(exitCode, 2)
-  const said = await desk.converse(setup, [reply('SSH key', 'none'), reply('Time zone', 'keep')])
+  const said = await desk.converse(setup, [
+    reply('SSH key', 'none'),
+    reply('Time zone', 'keep'),
+    reply('What your site gives'),
+  ])
   assert.match(said, /^\$ cluster-os join root@/m)
   await desk.read('test ! -e .cluster-os')
 })
@@ -173,7 +177,13 @@ test('it writes a stick, and finishes once it has the address of a member', asyn
   const flags = '--name room --image release/n.img.zst -o stick --wifi-ssid campus --user bob'
   const wifi = [reply('Wifi password', CHOSEN.wifi), reply('Confirm', CHOSEN.wifi)]
   const zone = reply('Time zone', 'UTC')
-  await desk.converse(`cluster-os setup ${flags}`, [reply('SSH key'), zone, KEY, ...wifi])
+  await desk.converse(`cluster-os setup ${flags}`, [
+    reply('SSH key'),
+    zone,
+    reply('What your site gives'),
+    KEY,
+    ...wifi,
+  ])
   const addresses = [reply('Address', outsider.ipv4), reply('Address', one.ipv4)]
   const said = await desk.converse('cluster-os setup', [...addresses, KEY, ...USER])
   assert.match(said, /it has not joined[^]*^ok +MPI job .* as bob$/m)

@@ -23,6 +23,11 @@ from .web_ports import forward
 STARTUP_S = 600
 
 
+def is_current(settings: Values) -> bool:
+    """During an upgrade they are those of release 1.1, as playbooks wait for the last node."""
+    return "acme" in settings
+
+
 class Hub(Controller):
     environment = "jupyter"
     interval_s = 30
@@ -49,10 +54,15 @@ class Hub(Controller):
             write_accounts(view.users, settings["homes"])
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}
-        live["links"] = for_pages(settings, view)
+        if is_current(settings):
+            live["links"] = for_pages(settings, view)
         if notice := read_text(NOTICE):
             live["notice"] = notice
         write_file(ACCOUNTS / "settings-v1.json", json.dumps(live), 0o644)
+        if not is_current(settings):
+            if not is_answering(settings):
+                raise Waiting("the hub is starting")
+            return
         settings, prefix = read_settings(), view.environment(self.environment)
         add_cluster(settings, view)
         if oidc := settings["hub"].get("oidc"):
@@ -89,14 +99,14 @@ class Hub(Controller):
         rollout = kubectl("rollout", "status", "deployment/hub", "--watch=false")
         if "successfully rolled out" not in rollout:
             return False
-        if not (is_current := is_serving(settings, self.certificate["fingerprint"])):
+        if not (has_it := is_serving(settings, self.certificate["fingerprint"])):
             refresh_pod()
-        return is_current
+        return has_it
 
     def values(self, view: View) -> Values:
         settings = read_json(SETTINGS) or {}
         environment = view.local.get("environments", {}).get("jupyter", {})
-        urls = urls_of(settings, view) if settings else []
+        urls = urls_of(settings, view) if is_current(settings) else []
         health = protection(settings, environment)
         renewal = self.renewal.warnings() if self.certificate else []
         health["warnings"] = [*renewal, *health["warnings"], *self.port_warnings][:4]

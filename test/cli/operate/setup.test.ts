@@ -8,6 +8,7 @@ import { firstUseSteps } from '../../../agent/src/cli/setup/first-use.ts'
 import { problemsOf } from '../../../agent/src/cli/setup/hosts.ts'
 import { checkSpace } from '../../../agent/src/cli/setup/workstation.ts'
 import { parseSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
+import { requestLines } from '../../../tasks/address/commands/address.ts'
 import { ensurePrograms } from '../../../tooling/programs.ts'
 import { suite } from '../../harness.ts'
 import { callCli } from '../call.ts'
@@ -66,6 +67,29 @@ test('it sets the title of a cluster that it has created, and of no other', asyn
     const steps = firstUseSteps(target, 'node', { state } as Dialog)
     assert.equal(steps.filter(({ argv }) => argv.includes(`"${name}"`)).length, count)
   }
+})
+
+test('what the site gives becomes the settings, and the lines for its IT desk', async () => {
+  const services = ['address']
+  const settings = (name: string, address: string): string[] => {
+    const target = { name, clusterId: undefined, services, distribution: '', words: [] }
+    const dialog = { flags: {}, state: { answers: { address } } } as Dialog
+    const steps = firstUseSteps(target, 'node', dialog).map(({ argv }) =>
+      argv.slice(1, -2).join(' '),
+    )
+    assert.equal(steps.at(-1), 'address')
+    return steps.flatMap((step) => step.split('config set vars.').slice(1))
+  }
+  assert.deepEqual(settings('physics', 'nothing'), ['hub_name physics.local'])
+  assert.deepEqual(settings('cluster', 'nothing'), [])
+  assert.deepEqual(settings('cluster', 'https://Hub.Example.edu/, 10.0.0.9'), [
+    'lan_address 10.0.0.9',
+    'hub_name hub.example.edu',
+  ])
+  const { message } = await failed(`${STICK} ${WITH} --address 10.0.0.256`)
+  assert.match(message, /10\.0\.0\.256 is not/)
+  const site = { name: 'hub.test', address: '10.0.0.9', nodes: ['10.0.0.1'] }
+  assert.match(requestLines(site).join(), /Reserve 10\.0\.0\.9 .*hub\.test\. A 10\.0\.0\.9/)
 })
 
 test('a wrong answer is asked for again, and no password is shown or saved', async () => {
