@@ -20,8 +20,13 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
   'backup rotate-password': 'lab/lost-machine.test.ts runs it, as revoke prints it',
   'kubernetes rotate-keys': 'as backup rotate-password',
+  'certificate install': 'needs a name and files; lab/address/certificates.ts runs it',
+  'cluster-os certificate install hub.crt hub.key': 'as certificate install',
+  'certificate acme': 'needs an ACME server; lab/address/acme.ts runs it',
+  'cluster-os certificate acme https://acme.example.edu/directory --email it@example.edu':
+    'as certificate acme',
   'make verify': 'runs these tests; CI runs it',
-  'https://ADDRESS:30443/hub/user-redirect/git-pull?repo=/shared/groups/physics/handouts/week1&branch=main&urlpath=lab/tree/week1':
+  'https://NAME/hub/user-redirect/git-pull?repo=/shared/groups/physics/handouts/week1&branch=main&urlpath=lab/tree/week1':
     'needs a browser; lab/acceptance/lesson.ts opens such a link',
 }
 
