@@ -40,4 +40,15 @@ test('it keeps its address, and the login page retires the old authority', async
   }
 })
 
+test("a revocation replaces the name's host key, and not the nodes'", async () => {
+  const keyAt = (host: string) => lab.node.read(`ssh-keyscan -qt ed25519 ${host} || :`)
+  const [shared, own] = [await keyAt(spareAddress(lab)), await keyAt(lab.node.ipv4)]
+  assert.match(shared, /ssh-ed25519/)
+  // Two nodes have no majority without one of them. Every kind of revocation has the same effect.
+  await lab.operate('seed create --name lost -o /root/lost.yml')
+  await lab.operate('seed revoke lost')
+  await until('a new key', async () => ![shared, ''].includes(await keyAt(spareAddress(lab))))
+  assert.equal(await keyAt(lab.node.ipv4), own)
+})
+
 test.run()

@@ -5,6 +5,7 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { acmeTests } from './address/acme.ts'
 import { Campus } from './address/campus.ts'
 import { certificateTests } from './address/certificates.ts'
+import { siteLoginTests } from './address/site-login.ts'
 import { siteTests } from './address/sites.ts'
 
 const test = labSuite('lab/address', { timeoutMs: 1_700_000, campaign: true })
@@ -23,6 +24,7 @@ test.after(async () => {
 
 certificateTests(test, lab)
 siteTests(test, lab, theCampus)
+siteLoginTests(test, lab)
 acmeTests(test, lab, theCampus)
 
 test.run()

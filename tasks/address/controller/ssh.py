@@ -4,6 +4,7 @@ import base64
 import hashlib
 import struct
 import textwrap
+from pathlib import Path
 
 from cluster_os.system import invocation, run, write_file
 
@@ -12,6 +13,8 @@ from .common import STATE
 PORT = 222
 UNIT = "cluster-os-name-sshd.service"
 KEY = STATE / "host_key"
+# Ubuntu starts its sshd at the first connection.
+SOCKET_ENABLED = Path("/etc/systemd/system/sockets.target.wants/ssh.socket")
 # An Ed25519 key in PKCS #8 is this, and then its 32 bytes (RFC 8410).
 PKCS8 = bytes.fromhex("302e020100300506032b657004220420")
 
@@ -46,7 +49,7 @@ def stop() -> None:
 def serve(key: str) -> bool:
     """False where the machine offers no SSH. Open sessions outlive a restart."""
     is_new = write_file(KEY, key)
-    if not (invocation("ssh.service") or invocation("ssh.socket")):
+    if not (invocation("ssh.service") or SOCKET_ENABLED.exists()):
         return False
     if is_new or not invocation(UNIT):
         run("systemctl", "restart", UNIT)

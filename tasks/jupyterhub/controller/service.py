@@ -17,7 +17,7 @@ from .health import is_answering, is_serving, protection
 from .links import for_pages, urls_of
 from .settings import LIVE, add_cluster, check_settings, site_network
 from .stored import kubectl, refresh_pod
-from .web_ports import forward
+from .web_ports import WebPorts, wanted_ports
 
 # A first start waits for Kubernetes, and may be slow.
 STARTUP_S = 600
@@ -25,7 +25,7 @@ STARTUP_S = 600
 
 def is_current(settings: Values) -> bool:
     """During an upgrade they are those of release 1.1, as playbooks wait for the last node."""
-    return "acme" in settings
+    return "has_http" in settings
 
 
 class Hub(Controller):
@@ -42,7 +42,7 @@ class Hub(Controller):
         self.renewal = Renewal()
         # On the acting server: the summary of the certificate that it has deployed.
         self.certificate: Values = {}
-        self.port_warnings: list[Values] = []
+        self.ports = WebPorts()
 
     def reconcile(self, view: View) -> None:
         settings, kubernetes = read_json(SETTINGS), view.local.get("kubernetes", {})
@@ -68,7 +68,7 @@ class Hub(Controller):
         if oidc := settings["hub"].get("oidc"):
             oidc.update(site_network())
         set_open_ports("jupyterhub", [int(settings["port"])])
-        self.port_warnings = forward(is_wanted="apps" not in settings["roles"])
+        self.ports.apply(wanted_ports(settings), view.revision)
         now, inputs = time.monotonic(), (settings, prefix, kubernetes, self.renewal.successes)
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deployed_at = inputs, now, 0
@@ -109,7 +109,7 @@ class Hub(Controller):
         urls = urls_of(settings, view) if is_current(settings) else []
         health = protection(settings, environment)
         renewal = self.renewal.warnings() if self.certificate else []
-        health["warnings"] = [*renewal, *health["warnings"], *self.port_warnings][:4]
+        health["warnings"] = [*renewal, *health["warnings"], *self.ports.warnings][:4]
         certificate = self.certificate | self.renewal.result() | {"node": view.me.name}
         return {
             "program": PROGRAM,

@@ -8,10 +8,15 @@ argument_specs:
         default: Cluster-OS
         context: {pattern: '.{1,64}', takes: one line of up to 64 characters}
       jupyterhub_port:
-        description: The hub's port on every node.
+        description: The hub's port on every node, besides 443.
         type: int
         default: 30443
         context: {min: 30000, max: 32767}
+      jupyterhub_http:
+        description: >-
+          Port 80 of every node leads to the hub. Switch it off for a web server of your own; ACME then needs `--dns`.
+        type: bool
+        default: true
       jupyterhub_names:
         description: Further DNS names for the hub's own certificate. Links have the first, unless `hub_name` is set.
         type: list
