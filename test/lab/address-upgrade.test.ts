@@ -45,7 +45,7 @@ test("a revocation replaces the name's host key, and not the nodes'", async () =
   const [shared, own] = [await keyAt(spareAddress(lab)), await keyAt(lab.node.ipv4)]
   assert.match(shared, /ssh-ed25519/)
   // Two nodes have no majority without one of them. Every kind of revocation has the same effect.
-  await lab.operate('seed create --name lost -o /root/lost.yml')
+  await lab.operate('seed create lost -o /root/lost.yml')
   await lab.operate('seed revoke lost')
   await until('a new key', async () => ![shared, ''].includes(await keyAt(spareAddress(lab))))
   assert.equal(await keyAt(lab.node.ipv4), own)
