@@ -52,6 +52,7 @@ const WRONG: Record<string, Record<string, string>> = {
     'jupyterhub_sizes: [{name: A, cpu: 1}]': 'has no key cpu; did you mean cpus?',
     'jupyterhub_oidc: {client_id: a}': 'needs the key issuer',
   },
+  address: { 'address_ssh: maybe': 'true or false', 'hub_name: https://hub.org': 'physics.local' },
   apps: { 'apps_quota: 50': 'a mapping', 'lan_address: 10.0.0.9/24': 'an IPv4 address' },
   backup: { 'backup_keep: 7': 'daily, weekly', 'backup_hours: [2am]': 'from 0 to 23' },
   monitoring: { 'monitoring_mail_to: 5': 'addresses', 'monitoring_alert_after: 1G': 'a time' },

@@ -1,5 +1,6 @@
 // Each kind of site: an invitation and SSH work under one name while the PC behind it is dead.
 import assert from 'node:assert/strict'
+import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
 import type { Suite } from '../../harness.ts'
 import { bringBack } from '../acceptance/deaths.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
@@ -14,17 +15,26 @@ const PASSWORD = 'a long password'
 
 export const spareAddress = (lab: ServicesLab): string => lab.node.ipv4.replace(/\d+$/, '240')
 
-/** Runs `work` with these top-level settings. */
+/** Runs `work` with these settings. At the top level, they would run every role again. */
 export async function withSettings(
   lab: ServicesLab,
   vars: Readonly<Record<string, string>>,
   work: () => Promise<void>,
 ): Promise<void> {
+  const paths = ['address', 'jupyterhub'].flatMap((role) =>
+    Object.keys(vars).map((name) => ['roles', role, 'vars', name]),
+  )
+  const change = async (isSet: boolean): Promise<void> => {
+    let text = `${await lab.node.read('cluster-os config show')}\n`
+    for (const path of paths)
+      text = withSetting(text, path, isSet ? vars[path[3] ?? ''] : undefined)
+    await lab.operator.operated(`config apply --force ${await lab.operator.write(text)}`)
+  }
+  await change(true)
   try {
-    for (const each of Object.entries(vars)) await lab.operate(`config set vars.${each.join(' ')}`)
     await work()
   } finally {
-    for (const name of Object.keys(vars)) await lab.operator.operate(`config unset vars.${name}`)
+    await change(false)
   }
 }
 
