@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { configSchema } from '../../../agent/src/cli/role-settings/schema.ts'
-import { parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
+import { makeRole, parseDesired, withServices } from '../../../agent/src/cluster/config/document.ts'
 import { builtInCatalog, operatorNames } from '../../../agent/src/cluster/role-settings/catalog.ts'
 import {
   checkSettings,
@@ -21,7 +21,13 @@ const WITH_SETTINGS = SERVICES.filter(
   (role) => operatorNames(catalog.get(role)?.settings).length > 0,
 )
 
-const desired = (text: string) => withServices(parseDesired(text, 'test'), WITH_SETTINGS)
+/** `withServices` switches on only so many by itself. */
+function desired(text: string) {
+  const some = withServices(parseDesired(text, 'test'), WITH_SETTINGS)
+  const rest = WITH_SETTINGS.filter((name) => !some.roles.has(name))
+  const roles = rest.map((name) => [name, makeRole(name, {})] as const)
+  return { ...some, roles: new Map([...some.roles, ...roles]) }
+}
 const check = (text: string, before = ''): string =>
   checkSettings(desired(text), catalog, desired(before))
     .map(({ kind, message }) => `${kind}: ${message}`)
