@@ -1,5 +1,6 @@
 """Gets and renews the hub's certificate with certbot. The Secret hub-acme keeps it, and the account."""
 
+import hashlib
 import json
 import os
 import re
@@ -111,14 +112,16 @@ def certbot(order: Values, accounts: dict[str, str]) -> str:
         return (live / "fullchain.pem").read_text() + (live / "privkey.pem").read_text()
 
 
-def obtain(order: Values) -> None:
+def obtain(order: Values) -> str:
     """An external account may be bound only once, so a new account is stored in any case."""
-    accounts, changes = json.loads(Secret(SECRET).data.get("accounts", "{}")), {"version": "1"}
+    key = f"accounts.{hashlib.sha256(order['account'].encode()).hexdigest()[:16]}"
+    accounts, changes = json.loads(Secret(SECRET).data.get(key, "{}")), {"version": "1"}
     try:
         changes |= {"tls.pem": certbot(order, accounts), **label_of(order)}
     finally:
         secret = Secret(SECRET)
-        secret.write(secret.data | changes | {"accounts": json.dumps(accounts)})
+        secret.write(secret.data | changes | {key: json.dumps(accounts)})
+    return changes["tls.pem"]
 
 
 def publish_challenge() -> None:
@@ -179,9 +182,12 @@ class Renewal:
 
     def _renew(self, order: Values) -> None:
         try:
-            obtain(order)
-            self._failures, self._error = 0, ""
+            lifetime = validity(obtain(order))
             self.successes += 1
+            # Otherwise it would ask again at once, until the server's limit is reached.
+            if is_due(lifetime, time.time()):
+                raise Failure("the new certificate is old already by this node's clock")
+            self._failures, self._error = 0, ""
             log(f"certificate: renewed server={order['server']}")
         except (Failure, OSError) as error:
             if order == self._order:

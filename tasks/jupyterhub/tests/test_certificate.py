@@ -122,4 +122,9 @@ def test_a_renewal_begins_at_half_time_warns_and_succeeds_after_a_summer(
     morning.load(ORDER)
     attempt(morning)
     assert secrets["hub-acme"]["tls.pem"] != pem
+    # The test's clock is ahead of that of openssl, so the new one is due again.
+    morning.load(ORDER)
+    attempt(morning)
+    assert len(calls) == 3
+    assert "by this node's clock" in morning.result()["error"]
     assert morning.load(ORDER | {"name": "other.test"}) == ""
