@@ -90,7 +90,7 @@ test('the backups get a new key and password, and the old password opens nothing
 test("Kubernetes and the hub get new keys, and keep the cluster's objects", async () => {
   const keys = `cd ${STATE}/server; sha256sum ca.key etcd.key proxy.key accounts.key
     kubectl -n jupyter get secret hub -o jsonpath='{.data.cookie}'; echo
-    kubectl -n jupyter get secret hub-authority -o jsonpath='{.data.key}'`
+    kubectl -n jupyter get secret hub-authority -o jsonpath='{.data.authorities}'`
   const token = `{"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/service-account-token",
     "metadata": {"name": "token", "annotations": {"kubernetes.io/service-account.name": "default"}}}`
   const asThief = `curl -sk -o /dev/null -w '%{http_code}' --cert /root/stolen.pem https://127.0.0.1:6443/api`

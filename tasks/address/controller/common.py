@@ -9,8 +9,9 @@ STATE = Path("/var/lib/cluster-os-address")
 SETTINGS = STATE / "settings-v1.json"
 # This node is not in Kubernetes, so it must not hold the cluster's address.
 LEFT_OUT = STATE / "left-out"
-# The leader's results: why it lacks the address, and who else answers for one of the names.
+# The leader's results: why it lacks the address, the one that it has, and who else has a name.
 PROBLEM = Path("/run/cluster-os-address/problem")
+HELD = PROBLEM.with_name("held")
 TAKEN = PROBLEM.with_name("taken.json")
 ADVICE = "it takes a free IPv4 address of the nodes' network"
 

@@ -12,7 +12,7 @@ from cluster_os.view import View, read_view
 
 from . import lan, mdns
 from .claims import Claims
-from .common import PROBLEM, SETTINGS, TAKEN, require_free
+from .common import HELD, PROBLEM, SETTINGS, TAKEN, require_free
 
 CHECK_S, PROBE_EVERY_S = 5, 60
 PROBES, PROBE_S = 3, 0.3
@@ -54,13 +54,21 @@ class Holder:
                 self.probe_names()
                 # Also repairs a route or a firewall that something else has removed.
                 probed_at, self.ports = time.monotonic(), None
-            write_file(PROBLEM, self.hold_address())
-            if write_file(TAKEN, json.dumps(self.claims.taken(time.monotonic()))):
-                succeeds("cluster-os", "role", "address", "refresh")
+            problem = self.hold_address()
             if announced != (current := (self.address, self.claims.free(time.monotonic()))):
                 announced = current
                 self.announce(current[1])
+            self.report(problem)
             self.serve(CHECK_S)
+
+    def report(self, problem: str) -> None:
+        changes = [
+            write_file(HELD, self.wanted if self.interface else ""),
+            write_file(TAKEN, json.dumps(self.claims.taken(time.monotonic()))),
+            write_file(PROBLEM, problem),
+        ]
+        if any(changes):
+            succeeds("cluster-os", "role", "address", "refresh")
 
     def hold_address(self) -> str:
         """Why that has failed, or nothing."""

@@ -3,11 +3,11 @@
 from pathlib import Path
 
 from cluster_os.controller import Controller
-from cluster_os.system import Waiting, read_json
+from cluster_os.system import Waiting, read_json, read_text
 from cluster_os.view import Node, Values, View
 
 from . import lan, ssh
-from .common import LEFT_OUT, SETTINGS, TAKEN, require_free
+from .common import HELD, LEFT_OUT, PROBLEM, SETTINGS, TAKEN, require_free
 
 LEADER = Path("/run/cluster-os-leader/address")
 
@@ -64,7 +64,8 @@ class Address(Controller):
             "names": settings["names"],
             "address": settings["address"],
             "nodes": [node.lan_address for node in serving_nodes(view)[:3]],
-            "taken": list(taken),
+            "taken": [*taken, *([settings["address"]] if read_text(PROBLEM) else [])],
+            "held": read_text(HELD) or None,
             "ssh": command and f"{command} (host key {self.fingerprint})",
             "status": command or settings["names"][0],
             "protection": {"warnings": warnings},

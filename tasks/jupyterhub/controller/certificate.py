@@ -1,6 +1,7 @@
 """Chooses the hub's certificate: one by ACME, the site's own, or one of the hub's authority."""
 
 import functools
+import json
 import re
 import ssl
 import tempfile
@@ -27,12 +28,12 @@ def names_of(settings: dict[str, Any]) -> set[str]:
 def authority_for(names: set[str], addresses: set[str]) -> Authority:
     """People have installed it, so a node in another network is no reason for a new one."""
     secret = Secret("hub-authority")
-    if secret.data:
-        stored = Authority(*(secret.data[key] for key in ("certificate", "key", "scopes")))
-        if stored.suits(names):
-            return stored
-    authority = Authority.create(names | addresses)
-    secret.write({"version": "1", **asdict(authority)})
+    stored = [Authority(**each) for each in json.loads(secret.data.get("authorities", "[]"))]
+    suitable = next((each for each in stored if each.suits(names)), None)
+    authority = suitable or Authority.create(names | addresses)
+    # The one before it returns if a slip in the name is corrected.
+    kept = [authority, *(each for each in stored if each != authority)][:2]
+    secret.write({"version": "1", "authorities": json.dumps(list(map(asdict, kept)))})
     return authority
 
 

@@ -65,21 +65,26 @@ def kubernetes_nodes(view: View) -> list[Node]:
 
 
 def shared_address(view: View) -> Values:
-    """What the role address publishes, with the names that any node has found to be taken."""
+    """What the role address publishes, with what only its leader knows."""
     if "address" not in view.published:
-        return {"names": [], "address": "", "taken": []}
+        return {"names": [], "address": "", "taken": [], "is_held": False}
     nodes = [view.me, *(node for node in view.nodes.values() if node.is_up)]
     if not (found := [v for n in nodes if (v := view.published["address"].get(n.id))]):
         raise Waiting("waiting for the cluster's name")
-    return found[0] | {"taken": [name for each in found for name in each["taken"]]}
+    taken = [name for each in found for name in each["taken"]]
+    address = "" if found[0]["address"] in taken else found[0]["address"]
+    is_held = any(each.get("held") == address for each in found)
+    return {"names": found[0]["names"], "address": address, "taken": taken, "is_held": is_held}
 
 
 def add_cluster(settings: dict[str, Any], view: View) -> None:
     """Adds the settings that depend on other nodes."""
     nodes, shared = kubernetes_nodes(view), shared_address(view)
-    settings["names"] += [*shared["names"], *filter(None, [shared["address"]])]
+    spare = [shared["address"]] if shared["address"] else []
+    # A slip in the address must not replace the authority.
+    settings["names"] += shared["names"] + spare * shared["is_held"]
     settings["node_names"] = [node.name for node in nodes]
-    settings["addresses"] = [node.lan_address for node in nodes if ":" not in node.lan_address]
+    settings["addresses"] = spare + [n.lan_address for n in nodes if ":" not in n.lan_address]
     # The view has the hooks of every role that is on, also of one that runs on other nodes only.
     if "slurm" in view.hooks:
         settings["hub"]["has_slurm"] = True

@@ -70,10 +70,11 @@ def test_a_new_node_changes_neither_the_authority_nor_the_pod() -> None:
     assert len(digests) == 1
 
 
-def test_a_new_name_gets_a_new_authority() -> None:
+def test_a_new_name_gets_a_new_authority_and_the_old_name_its_old_one() -> None:
     first = certificate.certificate(SETTINGS, {}, "")
     renamed = certificate.certificate(SETTINGS | {"names": ["hub.test"]}, first, "")
     assert renamed["authority.crt"] != first["authority.crt"]
+    assert certificate.certificate(SETTINGS, renamed, "")["authority.crt"] == first["authority.crt"]
 
 
 def test_the_certificate_of_release_1_1_is_replaced_and_its_authority_retired() -> None:

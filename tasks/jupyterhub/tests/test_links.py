@@ -36,6 +36,7 @@ def cluster(changes: dict[str, Any]) -> tuple[dict[str, Any], View]:
         ({"name": "hub.test"} | OIDC, ["hub.test"]),
         ({"names": ["10.1.1.1", "*.hub.test", "hub.test"]}, ["hub.test"]),
         ({"spare": SPARE}, [SPARE]),
+        ({"spare": SPARE, "taken": [SPARE]}, [UNIQUE, *NODES]),
         ({"lan_name": "room.local", "spare": SPARE}, ["room.local", SPARE]),
         ({"is_off": True}, NODES),
         (OIDC, ["10.0.0.4:30443"]),

@@ -26,8 +26,10 @@ $new -keyout mid.key -out mid.crt -subj /CN=mid -days 99 -CA root.crt -CAkey roo
 leaf="$new -CA mid.crt -CAkey mid.key -subj /CN=hub -days 30 -addext subjectAltName=DNS:hub.test"
 $leaf -keyout hub.key -out hub.crt
 $leaf -keyout mail.key -out mail.crt -addext extendedKeyUsage=emailProtection
-cat mid.crt root.crt >chain.crt; cat chain.crt hub.crt >reversed.crt; cat hub.key reversed.crt >all.pem
-openssl x509 -in hub.crt -outform der -out hub.cer; openssl pkey -in hub.key -outform der -out key.der
+cat mid.crt root.crt >chain.crt; cat chain.crt hub.crt >reversed.crt
+cat hub.key reversed.crt >all.pem
+openssl x509 -in hub.crt -outform der -out hub.cer
+openssl pkey -in hub.key -outform der -out key.der
 openssl crl2pkcs7 -nocrl -certfile reversed.crt -out hub.p7b
 openssl pkcs7 -in hub.p7b -outform der -out binary.p7b
 openssl pkey -in hub.key -aes256 -passout pass:secret -out locked.key
@@ -90,9 +92,10 @@ test('an order for ACME takes its plugin from the file, however that was saved',
   await assert.rejects(orderOf('acme.test', {}, hub), /not an https URL/)
 })
 
+const notice = async (text: string) => (await upgradeNotices(text, ['jupyterhub'])).join('\n')
+
 test("an upgrade says what to register at the site's login, until the hub has its name", async () => {
   const vars = 'jupyterhub_oidc: {issuer: "https://a", client_id: b}, jupyterhub_names: [hub.test]'
-  const notice = async (text: string) => (await upgradeNotices(text, ['jupyterhub'])).join('\n')
   assert.match(await notice(`vars: {${vars}}`), /https:\/\/hub\.test\/hub\/oauth_callback/)
   assert.equal(await notice(`vars: {${vars}, hub_name: hub.test}`), '')
   assert.equal(await notice(''), '')

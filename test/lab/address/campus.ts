@@ -14,7 +14,8 @@ export const DNS_KEY = randomBytes(64).toString('base64')
 
 const INSTALL = `printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
 apt-get -qq update
-DEBIAN_FRONTEND=noninteractive apt-get -qqy --no-install-recommends install avahi-daemon libnss-mdns bind9 pebble
+export DEBIAN_FRONTEND=noninteractive
+apt-get -qqy --no-install-recommends install avahi-daemon libnss-mdns bind9 pebble
 echo 'nameserver 127.0.0.1' >/etc/resolv.conf
 printf '[server]\\nenable-dbus=no\\n[wide-area]\\nenable-wide-area=no\\n' >/etc/avahi/avahi-daemon.conf
 avahi-daemon -D --no-rlimits --no-chroot --no-drop-root

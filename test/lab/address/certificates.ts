@@ -36,10 +36,10 @@ async function trusting(authority: string, rules: string, work: (it: Browser) =>
 
 /** Opens a server of this machine whose certificate the hub's authority has signed for `host`. */
 async function visitSigned(lab: ServicesLab, browser: Browser, host: string): Promise<string> {
-  const part = (key: string) =>
-    `kubectl -n jupyter get secret hub-authority -o jsonpath={.data.${key}} | base64 -d`
+  const stored = 'kubectl -n jupyter get secret hub-authority -o jsonpath={.data.authorities}'
+  const [{ certificate, key }] = JSON.parse(await lab.node.read(`${stored} | base64 -d`))
   const pem = await lab.node.read(`umask 077; ca=$(mktemp); trap 'rm $ca' EXIT
-    { ${part('certificate')}; ${part('key')}; } >$ca
+    echo '${certificate}${key}' >$ca
     ${NEW_KEY} -keyout - -CA $ca -subj /CN=test -addext subjectAltName=${/^\d/.test(host) ? 'IP' : 'DNS'}:${host}`)
   const server = createServer({ key: pem, cert: pem }, (_, response) => response.end('opened'))
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -78,7 +78,8 @@ export function certificateTests(test: Suite, lab: ServicesLab): void {
     await withSettings(lab, { hub_name: HUB_NAME }, async () => {
       await lab.node.read(`cd /root; echo secret >site.password
         ${NEW_KEY} -keyout site.key -out site.crt -subj /CN=site -addext subjectAltName=DNS:${HUB_NAME}
-        openssl pkcs12 -export -in site.crt -inkey site.key -passout file:site.password -out site.pfx`)
+        openssl pkcs12 -export -in site.crt -inkey site.key -out site.pfx \\
+          -passout file:site.password`)
       const install = 'certificate install /root/site.pfx --key-password-file /root/site.password'
       assert.match(await lab.operate(install), /from the site/)
       const curl = `curl -fs --cacert /root/site.crt --connect-to ::${lab.node.ipv4}:`

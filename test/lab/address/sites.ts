@@ -1,6 +1,7 @@
 // Each kind of site: an invitation and SSH work under one name while the PC behind it is dead.
 import assert from 'node:assert/strict'
 import { withSetting } from '../../../agent/src/cli/config/config-edit.ts'
+import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
 import { bringBack } from '../acceptance/deaths.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
@@ -124,10 +125,9 @@ export function siteTests(test: Suite, lab: ServicesLab, campus: () => Campus): 
   test("slips: another machine's address and name are not taken from it", async () => {
     const { ipv4 } = campus()
     const name = `${await campus().read('hostname')}.local`
-    const set = (words: string) => lab.operate(`config set vars.${words} --no-wait`)
+    const vars = quoteWord(JSON.stringify({ lan_address: ipv4, hub_name: name }))
     try {
-      await set(`lan_address ${ipv4}`)
-      await set(`hub_name ${name}`)
+      await lab.operate(`config set roles.address.vars ${vars} --no-wait`)
       await untilThere(lab.node, `cluster-os status | grep 'has lan_address ${ipv4}'`)
       await untilThere(
         lab.node,
@@ -137,8 +137,7 @@ export function siteTests(test: Suite, lab: ServicesLab, campus: () => Campus): 
       for (const node of lab.nodes)
         assert.equal(await node.read(`ip route show table local ${ipv4}`), '')
     } finally {
-      await lab.operator.operate('config unset vars.lan_address --no-wait')
-      await lab.operator.operate('config unset vars.hub_name')
+      await lab.operator.operated("config set roles.address.vars '{}'")
     }
   })
 }

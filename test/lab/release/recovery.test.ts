@@ -30,7 +30,7 @@ const FACTS = [
   'sacct -aXnP -S now-1days --name before -o jobid,user,state,submit,end',
   'kubectl get deployment hello -o jsonpath={.metadata.uid}',
   'cat /var/lib/cluster-os-kubernetes/server-ca.crt',
-  'kubectl -n jupyter get secret hub-authority -o jsonpath={.data.certificate}',
+  'kubectl -n jupyter get secret hub-authority -o jsonpath={.data.authorities} | sha256sum',
   "su - demo -c 'module load demo small demo/mine && command -v python jq tree'",
   `python3 -c "import json; print(sorted(json.load(open('/var/lib/cluster-os-environments/installed.json'))['images'].items()))"`,
   'cat /etc/rolling',
