@@ -86,8 +86,8 @@ test('what the site gives becomes the settings, and the lines for its IT desk', 
     'lan_address 10.0.0.9',
     'hub_name hub.example.edu',
   ])
-  const { stderr } = await call(`${STICK} ${WITH} --address 10.0.0.256`)
-  assert.match(stderr, /10\.0\.0\.256 is not/)
+  const { error } = await call(`${STICK} ${WITH} --address 10.0.0.256`)
+  assert.match(String(error), /10\.0\.0\.256 is not/)
   const site = { name: 'hub.test', address: '10.0.0.9', nodes: ['10.0.0.1'] }
   assert.match(requestLines(site).join(), /Reserve 10\.0\.0\.9 .*hub\.test\. A 10\.0\.0\.9/)
 })
