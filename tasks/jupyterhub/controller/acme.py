@@ -27,6 +27,7 @@ SECRET = "hub-acme"
 # Let's Encrypt allows five failures in an hour.
 RETRIES_S = (60, 300, 900, 3600)
 CERTBOT_S, CHALLENGE_S = 600, 180
+LOST_ACCOUNT = r"(?i)account.*(not found|not exist|deactivated|revoked)"
 SYSTEM_AUTHORITIES = Path("/etc/ssl/certs/ca-certificates.crt")
 
 
@@ -112,12 +113,23 @@ def certbot(order: Values, accounts: dict[str, str]) -> str:
         return (live / "fullchain.pem").read_text() + (live / "privkey.pem").read_text()
 
 
+def with_account(order: Values, accounts: dict[str, str]) -> str:
+    """As `certbot`. An account that the server has dropped is replaced by a new one."""
+    try:
+        return certbot(order, accounts)
+    except Failure as failure:
+        if not accounts or not re.search(LOST_ACCOUNT, str(failure)):
+            raise
+    accounts.clear()
+    return certbot(order, accounts)
+
+
 def obtain(order: Values) -> str:
     """An external account may be bound only once, so a new account is stored in any case."""
     key = f"accounts.{hashlib.sha256(order['account'].encode()).hexdigest()[:16]}"
     accounts, changes = json.loads(Secret(SECRET).data.get(key, "{}")), {"version": "1"}
     try:
-        changes |= {"tls.pem": certbot(order, accounts), **label_of(order)}
+        changes |= {"tls.pem": with_account(order, accounts), **label_of(order)}
     finally:
         secret = Secret(SECRET)
         secret.write(secret.data | changes | {key: json.dumps(accounts)})

@@ -129,3 +129,16 @@ def test_a_renewal_begins_at_half_time_warns_and_succeeds_after_a_summer(
     assert len(calls) == 3
     assert "by this node's clock" in morning.result()["error"]
     assert morning.load(ORDER | {"name": "other.test"}) == ""
+
+
+def test_an_account_that_the_server_has_dropped_is_replaced(
+    monkeypatch: pytest.MonkeyPatch, secrets: dict[str, dict[str, str]]
+) -> None:
+    def certbot(_order: dict[str, Any], accounts: dict[str, str]) -> str:
+        if accounts:
+            raise Failure("Account https://acme.test/my-account/3e0c not found.")
+        accounts["key.json"] = "account"
+        return "PEM"
+
+    monkeypatch.setattr(acme, "certbot", certbot)
+    assert [acme.obtain(acme.order_of(ORDER)) for _ in range(2)] == ["PEM", "PEM"]
