@@ -36,6 +36,7 @@ class Holder:
         self.interface: lan.Interface | None = None
         self.ports: set[int] | None = None
         self.ours: set[str] = set()
+        self.problem = ""
 
     @property
     def address(self) -> str:
@@ -50,22 +51,22 @@ class Holder:
         self.listener = mdns.listen(self.own)
         probed_at, announced = float("-inf"), None
         while True:
+            self.problem = self.hold_address()
             if time.monotonic() - probed_at > PROBE_EVERY_S:
                 self.probe_names()
                 # Also repairs a route or a firewall that something else has removed.
                 probed_at, self.ports = time.monotonic(), None
-            problem = self.hold_address()
             if announced != (current := (self.address, self.claims.free(time.monotonic()))):
                 announced = current
                 self.announce(current[1])
-            self.report(problem)
+            self.report()
             self.serve(CHECK_S)
 
-    def report(self, problem: str) -> None:
+    def report(self) -> None:
         changes = [
             write_file(HELD, self.wanted if self.interface else ""),
             write_file(TAKEN, json.dumps(self.claims.taken(time.monotonic()))),
-            write_file(PROBLEM, problem),
+            write_file(PROBLEM, self.problem),
         ]
         if any(changes):
             succeeds("cluster-os", "role", "address", "refresh")
@@ -115,8 +116,9 @@ class Holder:
                 return
             packet, sender = self.listener.recvfrom(9000)
             message = mdns.parse(packet)
+            ours = self.ours if self.problem else {*self.ours, self.wanted}
             for name, address in message.addresses:
-                self.claims.receive(name, address, self.address, {*self.ours, self.wanted}, now)
+                self.claims.receive(name, address, self.address, ours, now)
             names = self.claims.free(now) if self.claims.is_answering else []
             if answer := mdns.reply(message, sender, names, self.address):
                 self.send(*answer)
