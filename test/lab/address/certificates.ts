@@ -77,7 +77,8 @@ export function certificateTests(test: Suite, lab: ServicesLab): void {
     const pod = await lab.node.read(HUB_POD)
     await withSettings(lab, { hub_name: HUB_NAME }, async () => {
       await lab.node.read(`cd /root; echo secret >site.password
-        ${NEW_KEY} -keyout site.key -out site.crt -subj /CN=site -addext subjectAltName=DNS:${HUB_NAME}
+        ${NEW_KEY} -keyout site.key -out site.crt -subj /CN=site \\
+          -addext subjectAltName=DNS:${HUB_NAME}
         openssl pkcs12 -export -in site.crt -inkey site.key -out site.pfx \\
           -passout file:site.password`)
       const install = 'certificate install /root/site.pfx --key-password-file /root/site.password'
