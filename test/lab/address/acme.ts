@@ -1,5 +1,6 @@
 // Certificates from Pebble, by both kinds of proof.
 import assert from 'node:assert/strict'
+import { PASSWORD_FILE } from '../../../lab/services.ts'
 import type { Suite } from '../../harness.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { put } from '../agents.ts'
@@ -11,6 +12,7 @@ import { ACCOUNT_KEY, type Campus, DNS_KEY, HUB_NAME } from './campus.ts'
 import { whileDead, withSettings } from './sites.ts'
 
 const HUB = `https://${HUB_NAME}`
+const USER = 'renewal'
 /** It is renewed after half of that. */
 const SHORT_S = 180
 
@@ -54,6 +56,7 @@ async function serialAt(campus: Campus, { ipv4 }: TestNode): Promise<string> {
 }
 
 async function renewAcrossFailover(lab: ServicesLab, campus: Campus, acme: string): Promise<void> {
+  await lab.operate(`user add ${USER} --user-password-file ${PASSWORD_FILE}`)
   const printed = await lab.operate(`${acme} --dns /root/acme-dns --dns-wait 1`)
   const victim =
     lab.nodes.find(({ name }) => printed.includes(`by ${name}`)) ?? assert.fail(printed)
@@ -66,7 +69,7 @@ async function renewAcrossFailover(lab: ServicesLab, campus: Campus, acme: strin
       await untilThere(survivor, `curl -fskm 5 https://${survivor.ipv4}/hub/health`)
     }
     const visit = inBrowser(async (browser) => {
-      const page = await logIn(browser, HUB, 'demo', lab.password)
+      const page = await logIn(browser, HUB, USER, lab.password)
       let kernelSockets = 0
       page.on('websocket', (socket) => (kernelSockets += Number(/channels/.test(socket.url()))))
       await startNotebook(page, 'Kubernetes', 'demo')
@@ -89,6 +92,7 @@ async function renewAcrossFailover(lab: ServicesLab, campus: Campus, acme: strin
     await visit
   } finally {
     await survivor.read(`kubectl uncordon ${victim.name}`)
+    await lab.operate(`user remove ${USER}`)
   }
 }
 
