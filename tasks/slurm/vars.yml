@@ -144,6 +144,8 @@ slurm_defaults:
   MpiDefault: pmix
   CliFilterPlugins: lua
   ScronParameters: enable
+  # So long, new jobs may get the groups that their user had before a change.
+  GroupUpdateTime: 15
   # srun and slurmstepd's PMIx listen on all addresses. role.yml closes this range to the LAN.
   SrunPortRange: 62000-65500
   TaskProlog: /etc/slurm/task-prolog

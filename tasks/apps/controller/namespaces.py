@@ -4,12 +4,13 @@ import base64
 import os
 import re
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from urllib.parse import quote
 
 from cluster_os.kubernetes import Client, kubeconfig_of
 from cluster_os.system import Failure, log, write_file
 
+from . import resets
 from .common import SHARED, Object, annotation, for_one
 from .volumes import require_shared
 
@@ -34,6 +35,7 @@ class User:
     name: str
     uid: int
     expires: str = ""
+    reset: str = ""
 
     @property
     def namespace(self) -> str:
@@ -79,7 +81,7 @@ def grant(api: Client, user: User, quota: Object) -> bool:
         # The former quota stays in force.
         raise Failure(f"apps_quota cannot be applied: {error}") from error
     apply(api, name, "LimitRange", {"spec": {"limits": [LIMITS]}})
-    apply(api, name, "ServiceAccount", {})
+    apply(api, name, "ServiceAccount", resets.renew(api, name, NAME, user.reset))
     binding = {
         "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": "admin"},
         "subjects": [{"kind": "ServiceAccount", "name": NAME, "namespace": name}],
@@ -128,6 +130,8 @@ class Namespaces:
 
     def sync(self, api: Client, users: list[User], quota: Object) -> bool:
         """True while some are still being set up."""
+        latest = resets.latest()
+        users = [replace(user, reset=latest.get(user.name, "")) for user in users]
         wanted = {user.namespace: user for user in users if user.is_current}
         found = {each["metadata"]["name"]: each for each in api.items("/api/v1/namespaces")}
         for name, each in found.items():

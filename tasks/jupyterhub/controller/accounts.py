@@ -46,5 +46,9 @@ def write_accounts(users: list[Values], homes: str) -> None:
     write_file(ACCOUNTS / "students-v1.json", json.dumps(students), 0o644)
     write_file(ACCOUNTS / "passwd", "".join(f"{line}\n" for line in passwd), 0o644)
     write_file(ACCOUNTS / "group", "".join(f"{name}:x:{gid}:\n" for name, gid in groups), 0o644)
+    own_gids = {user["name"]: [group["gid"] for group in user["groups"]] for user in users}
+    write_file(ACCOUNTS / "gids-v1.json", json.dumps(own_gids), 0o644)
+    resets = {user["name"]: user["reset"] for user in users if user.get("reset")}
+    write_file(ACCOUNTS / "resets-v1.json", json.dumps(resets), 0o644)
     write_file(LAST_DAYS, json.dumps(last_days) + "\n", 0o644)
     write_file(USERS, json.dumps({"users": uids, "emails": emails}))

@@ -14,7 +14,8 @@ import time
 from typing import Any
 
 from cluster_os import wire
-from cluster_os.system import Failure, Refusal, run, write_file
+from cluster_os.logins import reset_of
+from cluster_os.system import Failure, Refusal, Waiting, run, write_file
 
 from . import (
     gate_class,
@@ -26,7 +27,7 @@ from . import (
     gate_restore,
 )
 from .accounts import UNSAVED
-from .gate_users import account_of, as_user, ask_users, groups_of, last_day_of, settings
+from .gate_users import Account, account_of, as_user, ask_users, groups_of, last_day_of, settings
 
 HUB_UID = 60900
 MAX_REQUEST = 2**18
@@ -49,12 +50,27 @@ def end_orphan(job: int) -> str:
     return "GONE"
 
 
+def described(account: Account) -> dict[str, object]:
+    own = {"uid": account.pw_uid, "gid": account.pw_gid, "home": account.pw_dir}
+    return own | {"groups": groups_of(account), "reset": reset_of(account.pw_name)}
+
+
+def invitee(request: dict[str, Any]) -> str:
+    """The login name, or nothing until the hub can serve that account."""
+    try:
+        account = account_of(ask_users("invitation", request, "token"))
+    # Not a Failure, which says what is wrong with the link.
+    except (Refusal, Waiting, KeyError, OSError):
+        return ""
+    return account.pw_name if os.path.isdir(account.pw_dir) else ""
+
+
 def answer(request: dict[str, Any]) -> object:
     if request["ask"] == "unsaved":
         report = {"since": int(request["since"]), "reason": str(request["reason"])[:160]}
         return write_file(UNSAVED, json.dumps(report | {"at": time.time()}))
     if request["ask"] == "invitation":
-        return ask_users("invitation", request, "token")
+        return invitee(request)
     if request["ask"] == "redeem":
         return ask_users("set", request, "token", "password", "ssh_key")
     if request["ask"] == "owner":
@@ -73,16 +89,21 @@ def answer(request: dict[str, Any]) -> object:
     account = account_of(request["user"], may_be_expired=is_cleanup)
     match request["ask"]:
         case "login":
-            return is_password(account.pw_name, request["password"])
+            # In this order, a reset that the answer names has replaced the old password.
+            about = described(account)
+            return is_password(account.pw_name, request["password"]) and about
         case "passwd":
             if not is_password(account.pw_name, request["old"]):
                 raise Refusal("The current password is wrong.")
-            return ask_users("set", request, "user", "password", "ssh_key")
+            return ask_users("set", request, "user", "password", "ssh_key", "ends")
+        case "remains":
+            return ask_users("remains", request, "user")
         case "keys" if request["keys"] == "list":
             return gate_keys.listed(account)
-        case "keys" if request["source"] == "home":
-            gate_keys.delete_from_home(account, request["id"])
-            return None
+        case "keys" if request["keys"] == "restore":
+            return gate_keys.restore(account, request["id"])
+        case "keys" if request["source"] in ("home", "aside"):
+            return gate_keys.delete_from_home(account, request["source"], request["id"])
         case "keys" if request["source"] == "hub":
             gate_keys.find(account, "hub", request["id"])
             return ask_users("delete-key", request, "user")
@@ -97,8 +118,7 @@ def answer(request: dict[str, Any]) -> object:
         case "teach":
             return gate_class.act(request)
         case "account":
-            own = {"uid": account.pw_uid, "gid": account.pw_gid, "home": account.pw_dir}
-            return own | {"groups": groups_of(account)}
+            return described(account)
         case "submit":
             submit = ["sbatch", "--parsable", f"--chdir={account.pw_dir}"]
             if asked := re.search(r"(?m)^#SBATCH .*--time=(\d+)", request["script"]):

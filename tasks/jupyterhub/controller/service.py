@@ -6,6 +6,7 @@ import time
 from cluster_os.address import set_open_ports
 from cluster_os.controller import Controller
 from cluster_os.live import NOTICE
+from cluster_os.logins import current_users
 from cluster_os.system import Failure, Waiting, read_json, read_text, write_file
 from cluster_os.view import Values, View
 
@@ -50,8 +51,8 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
-        if view.users is not None:
-            write_accounts(view.users, settings["homes"])
+        if (users := current_users()) is not None:
+            write_accounts(users, settings["homes"])
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}
         if is_current(settings):

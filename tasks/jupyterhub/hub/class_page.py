@@ -1,15 +1,17 @@
 """The page "Class", for a course's teachers. The node's gate decides what each may see and do."""
 
 import asyncio
+from contextlib import suppress
 from datetime import UTC
 from typing import Any
 from urllib.parse import quote
 
 from course_requests import COURSE, CoursePage, courses_of
 from jupyterhub import orm
-from links import hub_urls
+from logins import remains_of
 from node import CACHE, ErrorPage, gate, report
 from overview import Page
+from rights import lock_of
 from tornado import web
 from tornado.ioloop import IOLoop
 
@@ -77,6 +79,17 @@ class ClassHandler(CoursePage):
         if spawner.active and not spawner.pending:
             await self.stop_single_user(user, name)
 
+    async def end_logins(self, student: str) -> dict[str, Any]:
+        """Returns what is left once the notebooks have stopped."""
+        sweep = self.authenticator.sweep
+        # The next sweep would do it too.
+        with suppress(RuntimeError):
+            async with lock_of(student):
+                await sweep.follow_reset(student)
+        if sweep.stops:
+            await asyncio.wait(sweep.stops, timeout=10)
+        return await remains_of(student)
+
     async def change_material(self, course: str, action: str) -> None:
         fields = self.fields(*MATERIAL[action])
         outcome = await self.outcome(course, action, **fields)
@@ -105,8 +118,9 @@ class ClassHandler(CoursePage):
             self.set_status(403)
             return await self.show_class(course, error=str(error))
         if action == "link":
-            urls = [f"{url}{self.hub.base_url}invite#{link['token']}" for url in hub_urls(self)]
-            return await self.show_class(course, link=link | {"urls": urls, "student": student})
+            url = f"https://{self.request.host}{self.hub.base_url}invite#{link['token']}"
+            link |= {"url": url, "student": student, "remains": await self.end_logins(student)}
+            return await self.show_class(course, link=link)
         if user:
             await self.stop_notebooks(user)
         self.redirect(self.request.path)

@@ -4,7 +4,9 @@ import os
 from pathlib import Path
 
 import assignment_pages
+import browsers
 import class_page
+import entrance
 import overview
 import saved_replies
 import student_page
@@ -17,7 +19,7 @@ from keys import KeysHandler
 from logins import ClusterAuthenticator
 from node import SETTINGS
 from patient_proxy import PatientProxy
-from restore_page import RestoreHandler
+from rights import group_note
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
@@ -34,6 +36,8 @@ c.JupyterHub.cleanup_servers = False
 c.JupyterHub.activity_resolution = 300
 c.JupyterHub.upgrade_db = True
 saved_replies.install()
+browsers.install()
+default_handlers += entrance.HANDLERS
 c.JupyterHub.allow_named_servers = True
 c.JupyterHub.named_server_limit_per_user = 3
 
@@ -55,6 +59,7 @@ default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", Certif
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
 default_handlers += [("/restore", RestoreHandler)]
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
+c.JupyterHub.template_vars["group_note"] = group_note
 c.JupyterHub.template_paths = ["/config/templates"]
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])

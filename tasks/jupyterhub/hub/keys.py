@@ -1,4 +1,4 @@
-"""The page on which users see and delete their SSH keys."""
+"""The page on which users see and delete their SSH keys, and take back those that were set aside."""
 
 from jupyterhub.handlers import BaseHandler
 from node import ErrorPage, gate
@@ -20,5 +20,6 @@ class KeysHandler(BaseHandler):
     @web.authenticated
     async def post(self) -> None:
         fields = {name: self.get_body_argument(name)[:64] for name in ("source", "id")}
-        await self.ask(keys="delete", **fields)
+        is_restored = "restore" in self.request.body_arguments
+        await self.ask(keys="restore" if is_restored else "delete", **fields)
         self.redirect(f"{self.hub.base_url}keys")

@@ -1,28 +1,20 @@
-"""Logging in, the pages that set a password, and the end of an account."""
+"""Logging in, and the pages that set a password."""
 
 import asyncio
-import json
 import time
 from contextlib import suppress
-from pathlib import Path
 from typing import Any
 
-from jupyterhub import orm, roles
+import browsers
+from entrance import API_CLIENT
 from jupyterhub.auth import Authenticator
 from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.login import LoginHandler
-from jupyterhub.utils import new_token
 from node import SETTINGS, gate
-from sqlalchemy import text
+from rights import SWEEP_S, Sweep, lock_of, log_out
 from throttle import Throttle
 from tornado import ioloop, web
 
-# Each user's last day. The playbook writes it.
-LAST_DAYS = Path("/etc/accounts/last-days-v1.json")
-PASSWD = LAST_DAYS.with_name("passwd")
-# Our table in the hub's database: whose logins and tokens each name has.
-UIDS = "cluster_os_uids_v1"
-SWEEP_S = 5
 MAX_ADDRESS = 254
 THROTTLE = Throttle()
 
@@ -33,9 +25,12 @@ async def is_password(handler: Any, name: str, password: str) -> bool:
     if wait_s := THROTTLE.attempt(name, address, time.monotonic()):
         raise web.HTTPError(429, f"Too many wrong passwords. Try again in {wait_s} s.")
     try:
-        if await gate(ask="login", user=name, password=password[:1024]):
-            THROTTLE.succeeded(name)
-            return True
+        async with lock_of(name):
+            if account := await gate(ask="login", user=name, password=password[:1024]):
+                # Or the next sweep would end this login too.
+                await handler.authenticator.sweep.follow_reset(name, account)
+                THROTTLE.succeeded(name)
+                return True
     except RuntimeError as error:
         handler.log.warning("login refused: %s", error)
     THROTTLE.failed(address, time.monotonic())
@@ -43,64 +38,12 @@ async def is_password(handler: Any, name: str, password: str) -> bool:
     return False
 
 
-def log_out(db: Any, user: Any, tokens: list[Any]) -> None:
-    user.cookie_id = new_token()
-    for token in tokens:
-        db.delete(token)
-    db.commit()
-
-
-class Sweep:
-    """Logs expired and removed users out, and stops their notebooks. Promotes new admins."""
-
-    def __init__(self, hub: Any) -> None:
-        self.hub = hub
-        self.ended: set[str] = set()
-
-    async def __call__(self) -> None:
-        days, today = json.loads(LAST_DAYS.read_text()), time.strftime("%Y-%m-%d", time.gmtime())
-        gone = {name for (name,) in self.hub.db.query(orm.User.name) if days.get(name, "") < today}
-        self.ended &= gone
-        await asyncio.gather(*map(self.end, gone - self.ended))
-        await self.end_replaced()
-        for user in self.hub.db.query(orm.User).filter(orm.User.name.in_(SETTINGS["admins"])).all():
-            if not user.admin:
-                user.admin = True
-                roles.assign_default_roles(self.hub.db, user)
-                self.hub.db.commit()
-
-    async def end_replaced(self) -> None:
-        """A name may get a new owner between two sweeps, or while the hub is down."""
-        rows = [line.split(":") for line in PASSWD.read_text().splitlines() if line]
-        uids = {row[0]: int(row[2]) for row in rows}
-        db = self.hub.db
-        db.execute(text(f"create table if not exists {UIDS} (name text primary key, uid integer)"))
-        known = text(f"select name, uid from users left join {UIDS} using (name)")
-        for name, before in db.execute(known).all():
-            if uids.get(name, before) == before:
-                continue
-            if before is not None:
-                await self.end(name)
-            if before is None or name in self.ended:
-                values = {"name": name, "uid": uids[name]}
-                db.execute(text(f"replace into {UIDS} values (:name, :uid)"), values)
-                db.commit()
-
-    async def end(self, name: str) -> None:
-        user = self.hub.users[name]
-        # A later account of that name must not inherit the right.
-        if user.admin and name not in SETTINGS["admins"]:
-            user.admin = False
-            roles.strip_role(self.hub.db, user.orm_user, "admin")
-        log_out(self.hub.db, user.orm_user, list(user.api_tokens))
-        for server, spawner in list(user.spawners.items()):
-            spawner.is_cancelled = True
-            if spawner.active and not spawner.pending:
-                self.hub.log.info("stopping a notebook of %s, whose account has ended", name)
-                await self.hub.proxy.delete_user(user, server)
-                await user.stop(server)
-        if not any(each.active for each in user.spawners.values()):
-            self.ended.add(name)
+async def remains_of(name: str) -> dict[str, Any]:
+    """What a reset has left, for the macro of that name."""
+    try:
+        return dict(await gate(ask="remains", user=name))
+    except RuntimeError as error:
+        return {"running": [f"jobs and pods cannot be listed: {error}"], "is_finished": False}
 
 
 class PasswordForm(BaseHandler):
@@ -113,66 +56,94 @@ class PasswordForm(BaseHandler):
         key = "" if "private" in self.field("ssh_key").lower() else self.field("ssh_key")
         self.finish(await self.render_template("password.html", ssh_key=key, **values))
 
-    async def save(self, **request: str) -> None:
-        """Other browsers are logged out, and this one in. Running notebooks go on."""
+    async def save(self, name: str, session: str = "", **request: str) -> Any:
+        """Logs all browsers out, and returns the user. Open notebooks go on in that of `session`."""
         if self.field("password") != self.field("again"):
             raise RuntimeError("The two passwords differ.")
-        name = await gate(**request, password=self.field("password"), ssh_key=self.field("ssh_key"))
-        THROTTLE.succeeded(name)
-        user = await self.auth_to_user({"name": name})
-        tokens = [each for each in user.api_tokens if each.client_id != "jupyterhub"]
-        log_out(self.db, user.orm_user, tokens)
-        # Somebody else may be logged in at this computer.
-        self.clear_login_cookie()
-        self.set_session_cookie()
-        self.set_hub_cookie(user)
+        async with lock_of(name):
+            await gate(**request, password=self.field("password"), ssh_key=self.field("ssh_key"))
+            THROTTLE.succeeded(name)
+            # The password is saved, and the next sweep catches up.
+            with suppress(RuntimeError):
+                await self.authenticator.sweep.follow_reset(name, session=session)
+            user = await self.auth_to_user({"name": name})
+            tokens = [each for each in user.api_tokens if each.client_id != API_CLIENT]
+            others = [each for each in tokens if not session or each.session_id != session]
+            log_out(self.db, user.orm_user, others)
+        return user
 
 
 class InviteHandler(PasswordForm):
+    def check_xsrf_cookie(self) -> None:
+        """The form's token ends with the browser's earlier login, as at a first tap on Save."""
+        if self.request.headers.get("Sec-Fetch-Site") != "same-origin":
+            super().check_xsrf_cookie()
+
     async def get(self) -> None:
         await self.show(is_opening=True)
 
     async def post(self) -> None:
         token, login = self.field("token"), ""
-        try:
-            login = await gate(ask="invitation", token=token)
-            if "password" not in self.request.body_arguments:
-                return await self.show(login=login, token=token)
-            await self.save(ask="redeem", token=token)
-        except RuntimeError as error:
-            return await self.show(login=login, token=token, error=str(error))
+        # A second tap on Save waits for the first.
+        async with lock_of(f"link {token}"):
+            try:
+                if not (login := await gate(ask="invitation", token=token)):
+                    return await self.show(is_waiting=True, token=token)
+                if "password" not in self.request.body_arguments:
+                    return await self.show(login=login, token=token)
+                user = await self.save(login, ask="redeem", token=token)
+            except RuntimeError as error:
+                if login or not (user := await self.already_saved()):
+                    return await self.show(login=login, token=token, error=str(error))
+        # Somebody else may be logged in at this computer.
+        self.clear_login_cookie()
+        self.set_session_cookie()
+        self.set_hub_cookie(user)
         self.redirect(self.hub.base_url)
+
+    async def already_saved(self) -> Any:
+        """The form of a used link is a login like any other."""
+        name, password = self.field("login")[:MAX_ADDRESS], self.field("password")
+        if name and password and await is_password(self, name, password):
+            return await self.auth_to_user({"name": name})
+        return None
 
 
 class PasswordHandler(PasswordForm):
     @web.authenticated
     async def get(self) -> None:
-        await self.show(login=self.current_user.name, is_saved="saved" in self.request.arguments)
+        login, saved = self.current_user.name, self.get_argument("saved", "")
+        remains = await remains_of(login) if saved == "ended" else None
+        await self.show(login=login, is_saved=bool(saved), remains=remains, ends=True)
 
     @web.authenticated
     async def post(self) -> None:
-        login, old = self.current_user.name, self.field("old")
+        login, old, ends = self.current_user.name, self.field("old"), self.field("ends")
+        request = {"ask": "passwd", "user": login, "old": old, "ends": ends}
         try:
             if not await is_password(self, login, old):
                 raise RuntimeError("The current password is wrong.")
-            await self.save(ask="passwd", user=login, old=old)
+            user = await self.save(login, self.get_session_cookie(), **request)
         except RuntimeError as error:
-            return await self.show(login=login, error=str(error))
-        self.redirect(f"{self.hub.base_url}password?saved=1")
+            return await self.show(login=login, error=str(error), ends=ends)
+        self.set_hub_cookie(user)
+        self.redirect(f"{self.hub.base_url}password?saved={'ended' if ends else 1}")
 
 
 class ClusterAuthenticator(Authenticator):
     def get_handlers(self, hub: Any) -> list[tuple[str, Any]]:
         """The hub calls it once, when its database is open."""
-        ioloop.PeriodicCallback(Sweep(hub), 1000 * SWEEP_S).start()
+        browsers.create_table(hub.db)
+        self.sweep = Sweep(hub)
+        ioloop.PeriodicCallback(self.sweep, 1000 * SWEEP_S).start()
         return [
             ("/login", LoginHandler),
             ("/invite", InviteHandler),
             ("/password", PasswordHandler),
         ]
 
-    def is_admin(self, handler: Any, authentication: dict[str, Any]) -> bool | None:
-        return authentication["name"] in SETTINGS["admins"] or None
+    def is_admin(self, handler: Any, authentication: dict[str, Any]) -> bool:
+        return authentication["name"] in SETTINGS["admins"]
 
     async def authenticate(self, handler: Any, data: dict[str, str] | None) -> str | None:
         if data is None:

@@ -1,13 +1,26 @@
-"""JupyterHub gives its proxy 10 s to start, which a slow PC misses while it boots."""
+"""Starts the proxy with its guard. JupyterHub gives it 10 s, which a slow PC misses while it boots."""
 
+import os
+from pathlib import Path
+
+from browsers import COOKIE
 from cluster_hub import START_S
+from jupyterhub.httpclient import fetch
 from jupyterhub.objects import Server
 from jupyterhub.proxy import ConfigurableHTTPProxy
 from tornado.ioloop import PeriodicCallback
 
+GUARD = Path(__file__).with_name("proxy_guard.mts")
+
 
 class PatientProxy(ConfigurableHTTPProxy):
     async def start(self) -> None:
+        os.environ.update(
+            NODE_OPTIONS=f"--import={GUARD}",
+            HUB_API=f"http://127.0.0.1:{self.hub.port}/hub/api",
+            HUB_ORIGIN=self.app.subdomain_host.rstrip("/"),
+            HUB_LOGIN_COOKIE=COOKIE,
+        )
         try:
             await super().start()
         except TimeoutError:
@@ -16,3 +29,10 @@ class PatientProxy(ConfigurableHTTPProxy):
             watch = PeriodicCallback(self.check_running, 1000 * self.check_running_interval)
             self._check_running_callback = watch
             watch.start()
+        # It fails for a proxy without the guard, which then gets no routes.
+        await self.recheck()
+
+    async def recheck(self) -> None:
+        """Returns when the connections that have lost their right are closed."""
+        headers = {"Authorization": f"token {self.auth_token}"}
+        await fetch(f"{self.api_url}/api/recheck", method="POST", headers=headers)

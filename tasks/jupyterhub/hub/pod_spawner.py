@@ -88,6 +88,7 @@ def pod_config(
         "extra_labels": {"cluster-os/delete-when-down": "true"},
         "automount_service_account_token": False,
         "events_enabled": False,
+        "k8s_api_request_retry_timeout": 120,
         "volumes": [
             {
                 "name": f"v{at}",
@@ -120,6 +121,15 @@ class PodSpawner(KubeSpawner):
                 # Not replaced, so that running notebooks stay known while the API is still down.
                 reflector.watch_task = asyncio.create_task(reflector._watch_and_update())
         return await super()._start_watching_pods(replace)
+
+    async def _make_create_pod_request(self, *args: Any) -> Any:
+        """The policy in hub.yaml.in may learn of a new user after the hub. False: try again."""
+        try:
+            return await super()._make_create_pod_request(*args)
+        except ApiException as error:
+            if "a notebook runs as a user of the cluster" not in str(error.body):
+                raise
+        return False
 
     def stage(self) -> tuple[str, str]:
         pods = self.pod_reflector.pods if self.pod_reflector else {}

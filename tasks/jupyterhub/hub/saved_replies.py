@@ -1,4 +1,5 @@
-"""Holds the reply to a change of somebody's access until keeper.py has saved the database."""
+"""Holds the reply to a change of somebody's access until the proxy has closed what lost its right,
+and keeper.py has saved the database."""
 
 import asyncio
 import re
@@ -12,7 +13,7 @@ SAVE_S = 20
 CHANGES = re.compile(
     r"GET /hub/logout"
     r"|POST /hub/(password|invite|class/[^/]+)"
-    r"|(POST|PUT|PATCH|DELETE) /hub/api/(?!oauth2|batchspawner|users/[^/]+/(server|activity)).*"
+    r"|(POST|PUT|PATCH|DELETE) /hub/api/(?!oauth2|batchspawner|entrance|users/[^/]+/(server|activity)).*"
 )
 UNSAVED = "This change could not be saved, and may be undone. Try again in a minute."
 
@@ -32,6 +33,7 @@ async def is_saved() -> bool:
 
 
 async def finish_when_saved(handler: Any, chunk: object) -> None:
+    await handler.authenticator.sweep.recheck()
     if not await is_saved():
         # The headers stay, as they may clear a cookie.
         handler.set_status(503)

@@ -24,9 +24,9 @@ def test_a_key_is_listed_and_deleted_and_the_other_lines_stay(account, tmp_path)
     key, _, broken = listed(account)
     assert run("ssh-keygen", "-lf", f"{tmp_path}/key.pub").split()[1] in key["text"]
     assert broken["text"] == "line 5: not a valid key"
-    delete_from_home(account, key["id"])
+    delete_from_home(account, "home", key["id"])
     with pytest.raises(Refusal, match="no longer there"):
-        delete_from_home(account, key["id"])
+        delete_from_home(account, "home", key["id"])
     assert file.read_bytes() == b"\n# \xe4\nbroken"
 
 

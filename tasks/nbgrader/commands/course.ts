@@ -6,11 +6,13 @@ import {
   type CommandContext,
   escapeLine,
   inState,
+  LostRace,
   listedRows,
   loadBundled,
   type Row,
   refuseLosses,
   refuseWrongSettings,
+  retryingRaces,
   table,
   Uids,
   type UserFlags,
@@ -51,7 +53,15 @@ function expiryLines(students: readonly Row[]): string[][] {
   return [['expires', added.expires ?? never]]
 }
 
-export async function command(
+export function command(
+  words: readonly string[],
+  flags: CourseFlags,
+  context: CommandContext,
+): Promise<number> {
+  return retryingRaces(context, () => addCourse(words, flags, context))
+}
+
+async function addCourse(
   [, name, file]: readonly string[],
   flags: CourseFlags,
   context: CommandContext,
@@ -98,7 +108,9 @@ export async function command(
     await refuseLosses(document, view, flags, context)
     await refuseWrongSettings(document, view, flags, context)
     if ((await activeConfig(flags, context)).version === view.version) return document
-    throw usage('the configuration has changed meanwhile', 'run the command again')
+    throw new LostRace('USAGE', 'the configuration has changed meanwhile', {
+      hint: 'run the command again',
+    })
   }
   const rows = [...students, ...teachers]
   const change = { invited: inState(rows, 'new'), others: inState(rows, 'changed'), uids, complete }

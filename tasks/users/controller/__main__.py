@@ -1,4 +1,7 @@
-"""Without arguments, the controller. With VERB FOLDER, the backup hook."""
+"""Without arguments, the controller. With VERB FOLDER, the backup hook.
+
+With `remains NAME...`, it prints what a reset leaves of these accounts, for the user commands.
+"""
 
 import json
 import os
@@ -18,6 +21,11 @@ def exchange(records: object) -> object:
         return controller.result()
 
 
+def remains(name: str) -> object:
+    with wire.request_here(SOCKET, {"ask": "remains", "user": name}) as controller:
+        return controller.result()
+
+
 def hook(verb: str, file: Path) -> None:
     if verb == "save":
         write_file(file, json.dumps(exchange({})))
@@ -30,7 +38,10 @@ os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
 if len(sys.argv) == 1:
     Logins().run()
 try:
-    hook(sys.argv[1], Path(sys.argv[2], "credentials-v1.json"))
+    if sys.argv[1] == "remains":
+        print(json.dumps({name: remains(name) for name in sys.argv[2:]}))
+    else:
+        hook(sys.argv[1], Path(sys.argv[2], "credentials-v1.json"))
 except (FileNotFoundError, ConnectionRefusedError):
     sys.exit(NOT_HERE)
 except (Failure, OSError) as error:

@@ -79,11 +79,15 @@ def write_keys(accounts: list[Account], store: Store) -> None:
         write_file(KEYS / name, f"{key}\n", 0o644)
 
 
+def end_logins(uid: int) -> None:
+    """Each command fails if there is nothing to end. Without logind, only the second works."""
+    succeeds("loginctl", "terminate-user", str(uid))
+    succeeds("pkill", "-9", "-U", str(uid), "^sshd")
+
+
 def end_sessions(accounts: list[Account]) -> None:
     """Of users who have expired or were removed. Their batch jobs go on."""
     active = {each.uid for each in accounts if each.is_active}
-    for uid in map(str, set(read_json(ACTIVE) or []) - active):
-        # Each fails if there is nothing to end. Without logind, only the second works.
-        for argv in (["loginctl", "terminate-user", uid], ["pkill", "-9", "-U", uid, "^sshd"]):
-            succeeds(*argv)
+    for uid in set(read_json(ACTIVE) or []) - active:
+        end_logins(uid)
     write_file(ACTIVE, json.dumps(sorted(active)))

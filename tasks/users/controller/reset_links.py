@@ -14,6 +14,10 @@ from .accounts import Account, digest
 from .store import Record
 
 VALID_S = 3 * 86400
+# An operator's token ends with the second of its making: agent/src/cli/users/invitations.ts.
+DATED = re.compile(r"[0-9a-f]{32}([0-9a-f]{8})")
+# So long, a link that no account has yet counts as on its way.
+ARRIVAL_S = 3600
 STORED = re.compile(r"\$link\$1\$(\d{1,12})\$([0-9a-f]{32})")
 
 
@@ -29,6 +33,11 @@ def new_link() -> tuple[str, str]:
     """The token, and what to store."""
     token = secrets.token_hex(16)
     return token, f"$link$1${int(time.time()) + VALID_S}${digest(token)}"
+
+
+def is_recent(token: str) -> bool:
+    found = DATED.fullmatch(token)
+    return found is not None and abs(time.time() - int(found[1], 16)) < ARRIVAL_S
 
 
 def link_in(record: Record | None) -> Link | None:

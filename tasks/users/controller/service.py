@@ -10,13 +10,15 @@ from pathlib import Path
 
 from cluster_os import wire
 from cluster_os.controller import Controller, wake
+from cluster_os.logins import CURRENT
 from cluster_os.system import Failure, log, read_json, write_file
 from cluster_os.view import Node, Values, View, known_fields
 
-from . import access, host_trust, machine, sync
+from . import access, host_trust, machine, resets, sync, ways_in
 from .accounts import Account, digest, links_report
 from .credentials import hash_of, ssh_key_of
-from .reset_links import VALID_S, link_in, new_link, resets_report, state_of
+from .reset_links import VALID_S, is_recent, link_in, new_link, resets_report, state_of
+from .reset_work import ResetWork
 from .store import Store
 
 PORT = 646
@@ -27,6 +29,9 @@ SETTINGS = machine.STATE / "settings.json"
 APPLIED = machine.STATE / "accounts.json"
 PEER_S = 5
 WARN_AFTER_S = 45
+# So long, whoever resets waits for the report.
+REPORT_S = 30
+PUBLIC_FIELDS = ("name", "uid", "groups", "email", "expires")
 
 
 def follow(users: list[Values]) -> list[str]:
@@ -47,7 +52,13 @@ class Logins(Controller):
         self.lock = threading.RLock()
         self.store = Store(machine.STATE / "credentials.json")
         self.accounts: list[Account] = []
+        self.users: list[Values] = []
         self.clashes: dict[str, str] = {}
+        # The digests of all invitations that this process has seen, also of replaced ones.
+        self.invitations: set[str] = set()
+        self.ledger = resets.Ledger(machine.STATE / "resets-v1.json")
+        self.work = ResetWork(self.ledger, self.store, self.lock, self.here, lambda: self.view)
+        self.published = ""
         self.listener = wire.PeerListener(self.listen)
         # Pairs of digests that an exchange has not made equal: the configurations differ.
         self.exchanged: set[tuple[str, str]] = set()
@@ -61,7 +72,8 @@ class Logins(Controller):
             return
         with self.lock:
             self.accounts = [Account(**known_fields(Account, each)) for each in applied["users"]]
-            self.clashes = applied["clashes"]
+            self.users, self.clashes = applied["users"], applied["clashes"]
+            self.invitations |= {each.invitation[-32:] for each in self.accounts}
         self.listener.ensure(view, needs_secret=False)
         host_trust.trust(list(view.nodes.values()))
         # First, so that a new node does not start with passwords that were replaced.
@@ -80,17 +92,35 @@ class Logins(Controller):
         server.listen_here(SOCKET, 0o600)
         machine.watch_shadow(wake)
 
+    def here(self) -> list[Account]:
+        return [e for e in self.accounts if e.name not in self.clashes and e.exists]
+
     def apply(self) -> None:
         with self.lock:
-            here = [e for e in self.accounts if e.name not in self.clashes and e.exists]
+            here = self.here()
             machine.end_sessions(here)
             machine.sync_passwords(here, self.store)
+            groups = {e["name"]: [group["name"] for group in e["groups"]] for e in self.users}
+            self.ledger.follow(here, groups, self.store)
             machine.write_keys(here, self.store)
+            # After /etc/shadow: whoever reads of a reset can rely on the old password being gone.
+            self.publish()
             self.store.prune(self.current())
+        self.work.start()
+
+    def publish(self) -> None:
+        users = []
+        for user, account in zip(self.users, self.accounts, strict=True):
+            reset = resets.reset_in(self.store, account)
+            fields = {key: user[key] for key in PUBLIC_FIELDS if key in user}
+            users.append(fields | {"reset": reset and {"id": reset.id, "kind": reset.kind}})
+        write_file(CURRENT, text := json.dumps(users))
+        self.published = digest(text)
 
     def current(self) -> Values:
         records = self.store.records
-        return {key: records[key] for each in self.accounts if (key := each.key) in records}
+        keys = [key for each in self.accounts for key in (each.key, resets.key_of(each))]
+        return {key: records[key] for key in keys if key in records}
 
     def digest(self) -> str:
         return digest(json.dumps(self.current(), sort_keys=True))
@@ -139,7 +169,9 @@ class Logins(Controller):
             return self.current()
         if connection.socket.family == socket.AF_UNIX:
             if request["ask"] == "invitation":
-                return self.invited(request["token"]).name
+                return self.invitee(request["token"])
+            if request["ask"] == "remains":
+                return self.remains(request["user"])
             if request["ask"] == "set":
                 return self.set(request)
             if request["ask"] == "states":
@@ -149,6 +181,20 @@ class Logins(Controller):
             if request["ask"] == "delete-key":
                 return self.delete_key(request["user"])
         raise Failure("the request is not understood")
+
+    def invitee(self, token: str) -> str:
+        """The login name, or nothing while the link's account may still be on its way here."""
+        with self.lock:
+            if is_recent(token) and digest(token) not in self.invitations:
+                return ""
+            return self.invited(token).name
+
+    def remains(self, name: str) -> Values:
+        account = next((each for each in self.here() if each.name == name), None)
+        if account is None:
+            raise Failure(f"this node has no account {name}")
+        is_finished = self.work.is_finished(account, REPORT_S)
+        return ways_in.remains(account) | {"is_finished": is_finished}
 
     def invited(self, token: str) -> Account:
         for account in self.accounts:
@@ -164,13 +210,10 @@ class Logins(Controller):
             if state_of(account, record) == "expired":
                 raise Failure("This link has expired. Ask for a new one.")
             return account
-        raise Failure(
-            "This link is not valid, or not yet. If it is new, open it again in a few minutes. "
-            "Otherwise check that it is complete, unused, and your newest."
-        )
+        raise Failure("This link is not valid. Check that it is complete, unused, and your newest.")
 
     def reset(self, name: str) -> Values:
-        """Replaces the password, and the key saved in the hub, by a link. The caller checks who asks."""
+        """Replaces the password by a link, and ends all else. The caller checks who asks."""
         with self.lock:
             account = next((each for each in self.accounts if each.name == name), None)
             if account is None or not account.is_active:
@@ -179,17 +222,21 @@ class Logins(Controller):
                 raise Failure(f"{name} has no password login. Only the operator can add one.")
             token, stored = new_link()
             self.store.set(account.key, stored, "")
+            resets.begin(self.store, account, "full")
         self.spread()
         return {"token": token, "days": VALID_S // 86400}
 
     def set(self, request: Values) -> str:
-        """By a `token`, or for a `user` whose password the caller has checked."""
+        """By a `token`, or for a `user` whose password the caller has checked. `ends`: a reset too."""
         with self.lock:
             name = self.invited(request["token"]).name if "token" in request else request["user"]
             account = next(each for each in self.accounts if each.name == name)
-            self.store.set(
-                account.key, hash_of(request["password"], name), ssh_key_of(request["ssh_key"])
-            )
+            hashed, ssh_key = hash_of(request["password"], name), ssh_key_of(request["ssh_key"])
+            if request.get("ends"):
+                self.store.set(account.key, hashed, ssh_key or "")
+                resets.begin(self.store, account, "own")
+            else:
+                self.store.set(account.key, hashed, ssh_key)
         self.spread()
         return account.name
 
@@ -224,6 +271,6 @@ class Logins(Controller):
             "links": links_report(self.accounts, self.store.records),
             "resets": resets_report(self.accounts, self.store.records),
             **host_trust.published(bool(self.clashes)),
-            "local_values": {"socket": str(SOCKET)},
-            "protection": {"warnings": warnings},
+            "local_values": {"socket": str(SOCKET), "current": self.published},
+            "protection": {"warnings": warnings + self.work.warnings()},
         }

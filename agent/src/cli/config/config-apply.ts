@@ -4,6 +4,7 @@
 
 import {
   NOT_STORED,
+  OUTDATED,
   TOO_FEW_HOLD,
   UNKNOWN_OPERATOR,
 } from '../../cluster/agent/control/add-statement.ts'
@@ -30,6 +31,7 @@ import { changedRoles } from '../node/own-change.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
 import { refuseWrongSettings, warnOfSettings } from '../role-settings/check.ts'
 import { refuseLosses, withServicesNamed } from './config-check.ts'
+import { LostRace, NotApplied } from './races.ts'
 import { Uids } from './uids.ts'
 import { confirmRemovals, warnOfWipe } from './wipe.ts'
 
@@ -111,7 +113,7 @@ export async function activeConfig(
 ): Promise<ConfigView> {
   const view = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
   if (view.signed === undefined || view.signed === view.version) return view
-  throw new ClusterError('DESIRED', `version ${view.signed} is not active here yet`, {
+  throw new LostRace('DESIRED', `version ${view.signed} is not active here yet`, {
     hint: 'try again in a moment; for the cause, see: cluster-os status',
   })
 }
@@ -126,11 +128,13 @@ export interface NewDocument {
   readonly hidesDifference?: boolean
   /** Runs before the cluster gets it, and stops that by throwing. */
   readonly onSigned?: () => void
+  /** Runs when the cluster has it, before any wait. */
+  readonly onTaken?: () => Promise<void>
 }
 
 /** Signs the document if it is unsigned, and submits it to the agent. Returns the exit code. */
 export async function applyDocument(
-  { document, name, signed, hidesDifference, onSigned }: NewDocument,
+  { document, name, signed, hidesDifference, onSigned, onTaken }: NewDocument,
   view: ConfigView,
   flags: ConfigFlags,
   context: CommandContext,
@@ -150,6 +154,7 @@ export async function applyDocument(
   onSigned?.()
   await handIn(config, document, view, flags, context)
   context.write(`version ${config.body.version} is propagating to all members\n`)
+  await onTaken?.()
   return finish(config.body.version)
 }
 
@@ -188,7 +193,7 @@ async function handIn(
     await giveBlob(peers, gate.self, config.body.document, Buffer.from(document))
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    throw new ClusterError('AGENT', `the agent did not accept the document: ${reason}`, {
+    throw new NotApplied('AGENT', `the agent did not accept the document: ${reason}`, {
       hint: 'look for a warning about the gate: cluster-os status',
       cause,
     })
@@ -213,7 +218,8 @@ async function handIn(
       hint: 'see cluster-os status there; when it is healthy, check: cluster-os config history',
     })
   }
-  throw new ClusterError('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
+  const Refusal = word.includes(OUTDATED) ? LostRace : NotApplied
+  throw new Refusal('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
     hint: word.includes(UNKNOWN_OPERATOR)
       ? 'register the operator first: cluster-os statement add operator.statement, from its folder'
       : word.includes('too few machines')

@@ -21,6 +21,7 @@ export interface UserFlags extends ConfigFlags {
   readonly keepIds?: boolean
   readonly prefix?: string
   readonly invite?: boolean
+  readonly link?: boolean
   readonly validFor?: string
   readonly url?: string
   readonly out?: string

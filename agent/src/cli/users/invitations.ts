@@ -11,13 +11,16 @@ import { parseValues } from '../../cluster/rollout/values.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
+import { fileKind, readFile, removeFile } from '../../shared/sys/files.ts'
 import { randomToken } from '../../shared/sys/random.ts'
 import { parseDuration } from '../../shared/text/duration.ts'
 import { nowS, operatorFolder, placeOf } from '../common/operator-keys.ts'
 import { applyDocument } from '../config/config-apply.ts'
+import { NotApplied } from '../config/races.ts'
 import type { Uids } from '../config/uids.ts'
 import { askMembers } from '../node/members.ts'
-import { type Entry, type UserFlags, withUsers } from './entries.ts'
+import { type Entry, type UserFlags, usersOf, withUsers } from './entries.ts'
+import { resetReport } from './resets.ts'
 
 const csvCell = (text: string): string =>
   `"${text.replaceAll(new RegExp(formula.pattern, 'g'), "$1'").replaceAll('"', '""')}"`
@@ -71,7 +74,8 @@ export async function applyWithInvitations(
   }
   const untilS = nowS() + validS
   const links = invited.map((entry) => {
-    const token = randomToken(16)
+    // By the time, the hub knows that the account of an unknown link may still be on its way.
+    const token = randomToken(16) + nowS().toString(16).padStart(8, '0')
     const digest = createHash('sha256').update(token).digest('hex').slice(0, 32)
     return { token, entry: { ...entry, password: undefined, invitation: `1:${untilS}:${digest}` } }
   })
@@ -98,19 +102,37 @@ export async function applyWithInvitations(
       .map(csvCell)
       .join(','),
   )
-  const head = `Login,Name,Email,Link,Valid until${otherPages.map((_, at) => `,Other link ${at + 1}`).join('')}`
+  const reportResets = await resetReport(
+    invited.map(({ name }) => name),
+    usersOf(view),
+    flags,
+    context,
+  )
+  // Excel needs the BOM to read UTF-8.
+  const csv = Buffer.from(`\ufeffLogin,Name,Email,Link,Valid until\r\n${rows.join('\r\n')}\r\n`)
+  // The file comes first, so that no account is left without its link.
+  const replaced = fileKind(file) === 'file' ? readFile(file) : undefined
+  let isWritten = false
   const onSigned = (): void => {
-    // Excel needs the BOM to read UTF-8.
-    putPrivate(file, Buffer.from(`\ufeff${[head, ...rows].join('\r\n')}\r\n`))
+    putPrivate(file, csv)
+    isWritten = true
+  }
+  const onTaken = async (): Promise<void> => {
+    isWritten = false
     context.write(
       `invitations: ${escapeLine(file)}\nSend each person their own link. It works once, until ${until}.\n`,
     )
-    if (otherPages.length > 0) {
-      context.write('Add their other links, for a device that does not find the name.\n')
-    }
-    if (flags.wait !== true) {
-      context.write('The links work once the nodes have the change: cluster-os status --wait\n')
-    }
+    if (flags.link === true) context.write(`${page}#${links[0]?.token}\n`)
+    await reportResets()
   }
-  return applyDocument({ ...change, onSigned }, view, flags, context)
+  try {
+    return await applyDocument({ ...change, onSigned, onTaken }, view, flags, context)
+  } catch (error) {
+    if (!isWritten) throw error
+    if (!(error instanceof NotApplied)) {
+      context.writeError(`the links in ${escapeLine(file)} work only if the change arrives\n`)
+    } else if (replaced === undefined) removeFile(file)
+    else putPrivate(file, replaced)
+    throw error
+  }
 }

@@ -11,6 +11,7 @@ import { newPasswordOf } from '../common/password-prompt.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { activeConfig, applyDocument, checkDocument } from '../config/config-apply.ts'
+import { retryingRaces } from '../config/races.ts'
 import { Uids } from '../config/uids.ts'
 import { askMembers } from '../node/members.ts'
 import { waitLimitMs } from '../node/services.ts'
@@ -27,6 +28,7 @@ import { importUsers } from './import.ts'
 import { applyWithInvitations } from './invitations.ts'
 import { keysIn } from './key-file.ts'
 import { linkStates } from './link-states.ts'
+import { resetReport } from './resets.ts'
 
 const flagsOf = (names: string, ...actions: string[]) =>
   names.split(' ').map((name) => [name, actions] as const)
@@ -34,8 +36,9 @@ const OWN_FLAGS = Object.fromEntries([
   ...flagsOf('uid comment email shell sshKey askUserPassword userPasswordFile', 'add'),
   ...flagsOf('groups expires samePerson', 'add', 'import'),
   ...flagsOf('group prefix noInvite keepIds', 'import'),
-  ...flagsOf('validFor url out', 'import', 'invite'),
-  ...flagsOf('force', 'import', 'invite', 'purge'),
+  ...flagsOf('link', 'add', 'invite'),
+  ...flagsOf('validFor url out', 'add', 'import', 'invite'),
+  ...flagsOf('force', 'add', 'import', 'invite', 'purge'),
   ...flagsOf('archive', 'purge'),
   ...flagsOf('wait timeout check', 'add', 'import', 'invite', 'remove', 'purge'),
   ...flagsOf('json', 'list'),
@@ -56,10 +59,46 @@ export async function userCommand(
   const act = actionOf('user', action, USER_ACTIONS)
   refuseStray(`user ${act}`, OWN_FLAGS, { ...flags, noInvite: flags.invite === false || undefined })
   waitLimitMs(flags)
+  checkLinkFlags(act, words, flags)
+  if (act === 'list' || act === 'purge') {
+    const view = await activeConfig(flags, context)
+    if (act === 'list') return list(usersOf(view), flags, context)
+    return (await import('./purge.ts')).purgeUsers(words, view, flags, context)
+  }
+  // A second try does not ask again.
+  let password: Promise<string> | undefined
+  const passwordOf = (name: string) => (password ??= sealedPassword(name, flags, context))
+  return retryingRaces(context, () => changeUsers({ act, words, passwordOf }, flags, context))
+}
+
+function checkLinkFlags(act: string, words: readonly string[], flags: UserFlags): void {
+  const refuse = (message: string, hint: string) => new ClusterError('USAGE', message, { hint })
+  if (flags.link !== true) {
+    if (act !== 'add' || !(flags.out ?? flags.url ?? flags.validFor ?? flags.force)) return
+    throw refuse('--out, --url, --valid-for and --force are for a link', 'add --link')
+  }
+  if (words.length > 1) {
+    throw refuse('--link is for one user', 'without it, the links go to a file')
+  }
+  if (hasPassword(flags)) throw refuse('a user gets a link or a password', 'leave one of them out')
+}
+
+const hasPassword = (flags: UserFlags): boolean =>
+  flags.askUserPassword === true || flags.userPasswordFile !== undefined
+
+interface Change {
+  readonly act: 'add' | 'import' | 'invite' | 'remove'
+  readonly words: readonly string[]
+  readonly passwordOf: (name: string) => Promise<string>
+}
+
+async function changeUsers(
+  { act, words, passwordOf }: Change,
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<number> {
   const view = await activeConfig(flags, context)
   const users = usersOf(view)
-  if (act === 'list') return list(users, flags, context)
-  if (act === 'purge') return (await import('./purge.ts')).purgeUsers(words, view, flags, context)
   const [name] = words
   if (name === undefined || (words.length > 1 && (act === 'add' || act === 'import'))) {
     const [what, example] = act === 'import' ? ['file', 'class.csv'] : ['name', 'alice']
@@ -80,12 +119,26 @@ export async function userCommand(
     refuseExpired(named)
     return applyWithInvitations({ invited: named, others: [], uids }, view, flags, context)
   }
-  const entry = act === 'add' ? await entryOf(name, named[0], uids, flags, context) : undefined
+  let entry = act === 'add' ? entryOf(name, named[0], uids, flags) : undefined
+  if (entry && flags.link === true) {
+    refuseExpired([entry])
+    context.write(summaryOf(entry, named[0]))
+    return applyWithInvitations({ invited: [entry], others: [], uids }, view, flags, context)
+  }
+  if (entry && hasPassword(flags)) {
+    entry = { ...entry, password: await passwordOf(name), invitation: undefined }
+  }
   const document = entry ? withUsers(view, [entry]) : withoutUsers(view, words)
   const change = { document: uids.recorded(document), name: `user ${name}` }
   if (flags.check === true) return checkDocument(change, view, flags, context)
   context.write(entry ? summaryOf(entry, named[0]) : `removing ${words.join(', ')}\n`)
-  const code = await applyDocument({ ...change, hidesDifference: true }, view, flags, context)
+  const onTaken = await resetReport(hasPassword(flags) ? [name] : [], users, flags, context)
+  const code = await applyDocument(
+    { ...change, hidesDifference: true, onTaken },
+    view,
+    flags,
+    context,
+  )
   if (act === 'add' && flags.wait === true && code === 0) {
     context.write(`the account ${name} is ready\n`)
   }
@@ -101,10 +154,13 @@ function summaryOf(entry: Entry, before: User | undefined): string {
   if (before === undefined) return `adding the account ${entry.name}, with uid ${entry.uid}\n`
   const keys = Object.keys(entry) as (keyof Entry)[]
   const changed = keys.filter((key) => String(entry[key]) !== String(before[key]))
-  return changed.length === 0 ? '' : `changing the account ${entry.name}: ${changed.join(', ')}\n`
+  if (changed.length === 0) return ''
+  const left = before.groups.filter((group) => !entry.groups?.includes(group)).join(', ')
+  const ends = `${entry.name} leaves ${left}, so their notebooks and SSH logins end; running jobs go on\n`
+  return `changing the account ${entry.name}: ${changed.join(', ')}\n${left ? ends : ''}`
 }
 
-function refuseExpired(users: readonly User[]): void {
+function refuseExpired(users: readonly Entry[]): void {
   const expired = users.find((user) => hasExpired(user, nowS()))
   if (expired === undefined) return
   throw new ClusterError('USAGE', `the account ${expired.name} has expired`, {
@@ -150,13 +206,7 @@ async function list(
 }
 
 /** Of an existing user only what the flags name changes. */
-async function entryOf(
-  name: string,
-  before: User | undefined,
-  uids: Uids,
-  flags: UserFlags,
-  context: CommandContext,
-): Promise<Entry> {
+function entryOf(name: string, before: User | undefined, uids: Uids, flags: UserFlags): Entry {
   const formerUid = uids.returning(name)
   if (flags.samePerson === true && (flags.uid ?? formerUid ?? before) === undefined) {
     throw new ClusterError('USAGE', `there is no record of a removed user ${name}`, {
@@ -187,10 +237,6 @@ async function entryOf(
   }
   // Mistakes are reported before a password is asked for.
   checkEntry(fields)
-  if (flags.askUserPassword === true || flags.userPasswordFile !== undefined) {
-    fields.password = await sealedPassword(name, flags, context)
-    fields.invitation = undefined
-  }
   return fields
 }
 

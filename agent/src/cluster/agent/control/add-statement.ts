@@ -16,6 +16,7 @@ export const ACCEPTED_RESULTS = ['taken', 'known']
 export const NOT_STORED = 'in force, and gone once this machine stops'
 /** Replaces an accepted result if most voters have not stored the statement. Their names follow. */
 export const TOO_FEW_HOLD = 'in force here, but not safe until it reaches'
+export const OUTDATED = 'the cluster has one of this version already, or a newer one'
 
 /**
  * Returns `taken`, `known`, or the reason for refusal. `take` adds the statement to the trust store
@@ -62,7 +63,7 @@ function reasonOf({ kind }: AdmissionStatement, added: NotAccepted): string {
     case 'key':
       return 'it contains an unsafe key'
     case 'bound':
-      if (kind === 'config') return 'the cluster has one of this version already, or a newer one'
+      if (kind === 'config') return OUTDATED
       return 'the cluster has reached its limit for this kind of statement'
   }
 }

@@ -1,0 +1,83 @@
+"""Each browser's login, as a cookie that also goes to the notebooks' paths, where the proxy checks it.
+
+JupyterHub's own cookie is the same in all of a user's browsers, so it counts only beside this one.
+"""
+
+import secrets
+import time
+from typing import Any
+
+from jupyterhub import orm
+from jupyterhub.handlers import BaseHandler
+from jupyterhub.utils import new_token
+from node import SETTINGS
+from sqlalchemy import text
+
+HAS_SUBDOMAINS = bool(SETTINGS.get("domain_url"))
+# With __Host-, no other name or path can give a browser a second one.
+COOKIE = f"__{'Secure' if HAS_SUBDOMAINS else 'Host'}-cluster-os-login"
+# Our table in the hub's database: the browsers that have logged out, until their cookies expire.
+LOGOUTS = "cluster_os_logouts_v1"
+MAX_LOGOUTS = 100
+
+plain_user, plain_set, plain_clear = (
+    BaseHandler.get_current_user_cookie,
+    BaseHandler.set_hub_cookie,
+    BaseHandler.clear_login_cookie,
+)
+
+
+def create_table(db: Any) -> None:
+    db.execute(text(f"create table if not exists {LOGOUTS} (id text primary key, user, at)"))
+    db.commit()
+
+
+def login_of(handler: Any, cookie: str) -> tuple[Any, str]:
+    """The user, or None, and the id of the browser."""
+    value = handler.get_signed_cookie(COOKIE, cookie, handler.cookie_max_age_days)
+    cookie_id, _, browser = (value or b"").decode().partition(" ")
+    query = text(f"select 1 from {LOGOUTS} where id = :id")
+    if not browser or handler.db.execute(query, {"id": browser}).first():
+        return None, ""
+    return handler.db.query(orm.User).filter_by(cookie_id=cookie_id).first(), browser
+
+
+def scope_of(handler: Any) -> dict[str, Any]:
+    return {"path": "/", "secure": True} | ({"domain": handler.domain} if HAS_SUBDOMAINS else {})
+
+
+def get_current_user_cookie(handler: Any) -> Any:
+    owner, _ = login_of(handler, handler.get_cookie(COOKIE, ""))
+    user = plain_user(handler) if owner else None
+    return user if user and user.id == owner.id else None
+
+
+def set_hub_cookie(handler: Any, user: Any) -> None:
+    plain_set(handler, user)
+    value = f"{user.cookie_id} {secrets.token_hex(8)}"
+    handler._set_cookie(COOKIE, value, samesite="Lax", **scope_of(handler))
+
+
+def clear_login_cookie(handler: Any, name: str | None = None) -> None:
+    plain_clear(handler, name)
+    handler.clear_cookie(COOKIE, **scope_of(handler))
+    user, browser = login_of(handler, handler.get_cookie(COOKIE, ""))
+    if user is None:
+        return
+    db, now = handler.db, int(time.time())
+    values = {"id": browser, "user": user.id, "at": now}
+    values["expired"] = now - 86400 * handler.cookie_max_age_days
+    db.execute(text(f"delete from {LOGOUTS} where at < :expired"), values)
+    db.execute(text(f"insert into {LOGOUTS} values (:id, :user, :at)"), values)
+    own = f"from {LOGOUTS} where user = :user"
+    # The database has 1 MiB, so this user's browsers all log in again.
+    if db.execute(text(f"select count(*) {own}"), values).scalar() > MAX_LOGOUTS:
+        user.cookie_id = new_token()
+        db.execute(text(f"delete {own}"), values)
+    db.commit()
+
+
+def install() -> None:
+    BaseHandler.get_current_user_cookie = get_current_user_cookie
+    BaseHandler.set_hub_cookie = set_hub_cookie
+    BaseHandler.clear_login_cookie = clear_login_cookie
