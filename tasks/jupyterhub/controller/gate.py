@@ -101,9 +101,11 @@ def answer(request: dict[str, Any]) -> object:
         case "keys" if request["keys"] == "list":
             return gate_keys.listed(account)
         case "keys" if request["keys"] == "restore":
-            return gate_keys.restore(account, request["id"])
+            gate_keys.restore(account, request["id"])
+            return None
         case "keys" if request["source"] in ("home", "aside"):
-            return gate_keys.delete_from_home(account, request["source"], request["id"])
+            gate_keys.delete_from_home(account, request["source"], request["id"])
+            return None
         case "keys" if request["source"] == "hub":
             gate_keys.find(account, "hub", request["id"])
             return ask_users("delete-key", request, "user")

@@ -153,7 +153,7 @@ function guard(prototype: Proxy): void {
     if (this.proxy.listenerCount('proxyRes', confine) === 0) this.proxy.on('proxyRes', confine)
     // The proxy itself answers a path that cannot be decoded.
     const match = await this.targetForReq(request).catch(() => undefined)
-    const route = match && (await this._routes.get(match.prefix))
+    const route = match && (await this['_routes'].get(match.prefix))
     if (match && !route?.hub) {
       const verdict = await verdictOn(kind, request, reply, route)
       if (reply.destroyed) return undefined

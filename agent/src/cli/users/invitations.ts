@@ -110,27 +110,36 @@ export async function applyWithInvitations(
   )
   // Excel needs the BOM to read UTF-8.
   const csv = Buffer.from(`\ufeffLogin,Name,Email,Link,Valid until\r\n${rows.join('\r\n')}\r\n`)
-  // The file comes first, so that no account is left without its link.
-  const replaced = fileKind(file) === 'file' ? readFile(file) : undefined
-  let isWritten = false
-  const onSigned = (): void => {
-    putPrivate(file, csv)
-    isWritten = true
-  }
   const onTaken = async (): Promise<void> => {
-    isWritten = false
     context.write(
       `invitations: ${escapeLine(file)}\nSend each person their own link. It works once, until ${until}.\n`,
     )
     if (flags.link === true) context.write(`${page}#${links[0]?.token}\n`)
     await reportResets()
   }
+  return withLinks(file, csv, context, (onSigned) =>
+    applyDocument({ ...change, onSigned, onTaken }, view, flags, context),
+  )
+}
+
+/** The file is written first, so that no account lacks its link. A refusal takes it back. */
+async function withLinks(
+  file: string,
+  csv: Buffer,
+  context: CommandContext,
+  apply: (write: () => void) => Promise<number>,
+): Promise<number> {
+  const replaced = fileKind(file) === 'file' ? readFile(file) : undefined
+  let isWritten = false
   try {
-    return await applyDocument({ ...change, onSigned, onTaken }, view, flags, context)
+    return await apply(() => {
+      putPrivate(file, csv)
+      isWritten = true
+    })
   } catch (error) {
     if (!isWritten) throw error
     if (!(error instanceof NotApplied)) {
-      context.writeError(`the links in ${escapeLine(file)} work only if the change arrives\n`)
+      context.writeError(`the links in ${escapeLine(file)} work once the nodes have the change\n`)
     } else if (replaced === undefined) removeFile(file)
     else putPrivate(file, replaced)
     throw error

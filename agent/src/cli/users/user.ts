@@ -71,8 +71,9 @@ export async function userCommand(
   return retryingRaces(context, () => changeUsers({ act, words, passwordOf }, flags, context))
 }
 
+const refuse = (message: string, hint: string) => new ClusterError('USAGE', message, { hint })
+
 function checkLinkFlags(act: string, words: readonly string[], flags: UserFlags): void {
-  const refuse = (message: string, hint: string) => new ClusterError('USAGE', message, { hint })
   if (flags.link !== true) {
     if (act !== 'add' || !(flags.out ?? flags.url ?? flags.validFor ?? flags.force)) return
     throw refuse('--out, --url, --valid-for and --force are for a link', 'add --link')
