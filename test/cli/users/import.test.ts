@@ -1,5 +1,6 @@
 // The user commands, with an agent on loopback.
 import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
@@ -162,8 +163,49 @@ test('adding and removing a user prints no diff, except with --check', async () 
   }
 })
 
-test('without --wait, an import says that its links do not work yet', async () => {
-  assert.match(await done(importOf('Login\nann')), /links work once .*status --wait/)
+test('user add --link prints the link, and a second one says that it is a reset', async () => {
+  const link = /^https:\/\/hub\.example\/hub\/invite#[\da-f]{40}$/m
+  const first = await done(user(`add ann --groups a --link ${LINKS}`))
+  assert.ok(readFileSync(at('links.csv'), 'utf8').includes(link.exec(first)?.[0] ?? 'no link'))
+  assert.doesNotMatch(first, /resets/)
+  assert.deepEqual((await active()).users[0]?.groups, ['a'])
+  const second = await call(user(`invite ann --link ${LINKS} --force`))
+  assert.match(second.stdout, link)
+  assert.match(second.stdout, /resets the password of ann.*\.bashrc/s)
+  assert.match(second.stderr, /cannot list their jobs and pods/)
+  await active()
+  assert.match(await done(user('add ann --groups b')), /ann leaves a, so their notebooks/)
+  for (const words of [
+    'add bob --link --ask-user-password',
+    'add bob --out x',
+    'invite a b --link',
+  ]) {
+    assert.equal((await failed(user(words))).code, 'USAGE')
+  }
+})
+
+test('changes that come at once are all applied, each with links that work', async () => {
+  const names = ['ann', 'bob', 'cy']
+  const add = (name: string) =>
+    `add ${name} --link --url https://hub.example --out HOME/${name}.csv`
+  const calls = await Promise.all(names.map((name) => call(user(add(name)))))
+  assert.ok(calls.some(({ stderr }) => stderr.includes('another change came first')))
+  const { users } = await active()
+  for (const [n, name] of names.entries()) {
+    const [, token = ''] = /#(\w+)/.exec(readFileSync(at(`${name}.csv`), 'utf8')) ?? []
+    const digest = createHash('sha256').update(token).digest('hex').slice(0, 32)
+    assert.ok(users.find((each) => each.name === name)?.invitation?.endsWith(digest), name)
+    assert.deepEqual(calls[n]?.stdout.match(/#\w+/g), [`#${token}`])
+  }
+})
+
+test('a refused change leaves no file of links, and keeps the one that it would replace', async () => {
+  await done('operator add bea --password-file HOME/pw --new-password-file HOME/pw --out HOME/bea')
+  const refused = (flags: string) =>
+    failed(user(`add ann --link ${LINKS} --folder HOME/bea ${flags}`.trim()))
+  assert.match((await refused('')).message, /is not applied/)
+  writeFileSync(at('links.csv'), 'earlier links')
+  assert.match((await refused('--force')).message, /is not applied/)
 })
 
 test('mistakes change nothing', async () => {

@@ -14,6 +14,7 @@ import { hubProxyTests } from '../acceptance/hub-settings.ts'
 import { jobOptionTests, jobTests } from '../acceptance/jobs.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
 import { notebookTests } from '../acceptance/notebooks.ts'
+import { ownAccountTests } from '../acceptance/own-account.ts'
 import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
 import { ownSoftwareTests } from '../acceptance/own-software.ts'
 import { fullMemoryTests, privacyTests } from '../acceptance/privacy.ts'
@@ -46,6 +47,7 @@ notebookTests(test, lab)
 classroomTests(test, lab)
 deletingTests(test, lab)
 assignmentTests(test, lab)
+ownAccountTests(test, lab)
 hubProxyTests(test, lab)
 certificateTests(test, lab)
 healthTests(test, lab)

@@ -14,6 +14,7 @@ import { peersOf } from '../../cluster/client/gate-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import type { StoredDocument } from '../../cluster/config/history.ts'
+import { OVERTAKEN } from '../../cluster/config/majority.ts'
 import { abridged } from '../../cluster/config/sealed.ts'
 import { readSigned, signedText } from '../../cluster/config/signed-file.ts'
 import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
@@ -207,6 +208,9 @@ async function handIn(
     return taken[0] ?? 'the agent gave no answer for it'
   }
   let word = await add()
+  // Once it was in force here, a later version may have been built on it.
+  const isLost = [OUTDATED, OVERTAKEN].some((reason) => word.includes(reason))
+  const Refusal = isLost ? LostRace : word.startsWith(TOO_FEW_HOLD) ? ClusterError : NotApplied
   for (let tries = 1; word.startsWith(TOO_FEW_HOLD) && tries < SPREAD_TRIES; tries++) {
     if (tries === 1) context.writeError(`waiting: it is ${word}\n`)
     word = await add()
@@ -218,7 +222,6 @@ async function handIn(
       hint: 'see cluster-os status there; when it is healthy, check: cluster-os config history',
     })
   }
-  const Refusal = word.includes(OUTDATED) ? LostRace : NotApplied
   throw new Refusal('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
     hint: word.includes(UNKNOWN_OPERATOR)
       ? 'register the operator first: cluster-os statement add operator.statement, from its folder'

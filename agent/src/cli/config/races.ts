@@ -4,7 +4,8 @@ import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { randomFraction } from '../../shared/sys/random.ts'
 
-const MAX_TRIES = 10
+/** Together they outlast a rival's claim of the version, which holds for 20 s. */
+const MAX_TRIES = 30
 /** On average. Two commands that wait equally long would meet again. */
 const PAUSE_MS = 1000
 
@@ -25,7 +26,7 @@ export async function retryingRaces<T>(
     } catch (error) {
       if (!(error instanceof LostRace) || tries === MAX_TRIES) throw error
     }
-    context.writeError('another change came first; trying again\n')
+    if (tries === 1) context.writeError('another change came first; trying again\n')
     await pause(systemClock, PAUSE_MS * (0.5 + randomFraction()))
     context.signal.throwIfAborted()
   }

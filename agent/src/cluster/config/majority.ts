@@ -28,6 +28,8 @@ export interface MajorityPort {
 
 type Question = 'claim' | 'keep'
 
+export const OVERTAKEN = 'another change has come first; repeat this one in a moment'
+
 const ANSWER_MS = 5000
 const AGAIN_MS = 50
 /** Both together stay below the time for which the command line waits. */
@@ -65,7 +67,7 @@ export class Majority {
     if (!isValid(config) || config.body.version <= (signed()?.body.version ?? 0)) return undefined
     const { missing, hasNo } = await this.#askVoters('claim', config)
     if (missing === '') return undefined
-    if (hasNo) return 'another change has come first; repeat this one in a moment'
+    if (hasNo) return OVERTAKEN
     // Voters that are up and silent may have a broken mesh, which this change has to repair.
     const [voters, up] = this.#voters()
     if (hasMajority(voters, new Set(up))) return undefined
