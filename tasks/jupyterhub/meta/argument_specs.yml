@@ -37,8 +37,8 @@ argument_specs:
         context: {strict: true, also: [null]}
       jupyterhub_admins:
         description: >-
-          Users who may open everybody's notebooks, and see use and backups. One who is taken off the list stays admin
-          until the page "Admin" says otherwise, or the account ends.
+          The hub's only admins. They may start and stop everybody's notebooks, and see use and backups. With
+          `jupyterhub_domain`, they may also open those notebooks.
         type: list
         context: {takes: 'a list of users, such as [ada]', refers_to: user, strict: true, also: [null]}
       jupyterhub_sizes:

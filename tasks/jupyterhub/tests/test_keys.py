@@ -4,7 +4,7 @@ import pwd
 import pytest
 from cluster_os.system import Refusal, run
 
-from ..controller.gate_keys import MAX_BYTES, MAX_KEYS, delete_from_home, listed
+from ..controller.gate_keys import MAX_BYTES, MAX_KEYS, delete_from_home, listed, restore
 
 pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="the gate sets a process' groups")
 
@@ -34,3 +34,13 @@ def test_a_key_is_listed_and_deleted_and_the_other_lines_stay(account, tmp_path)
 def test_a_long_file_is_reported_and_not_cut(account, tmp_path, line, count):
     (tmp_path / ".ssh/authorized_keys").write_text(line * count + "last")
     assert "has over" in listed(account)[0]["error"]
+
+
+def test_a_key_that_was_set_aside_is_listed_and_can_be_used_again(account, tmp_path):
+    (tmp_path / ".ssh/authorized_keys").write_text("new")
+    (tmp_path / ".ssh/authorized_keys.set-aside-1").write_text("mine\nforeign\n")
+    _, mine, foreign = listed(account)
+    restore(account, mine["id"])
+    assert (tmp_path / ".ssh/authorized_keys").read_text() == "new\nmine\n"
+    delete_from_home(account, "aside", foreign["id"])
+    assert [each["source"] for each in listed(account)] == ["home", "home"]

@@ -1,3 +1,4 @@
+import time
 from dataclasses import replace
 
 import pytest
@@ -20,7 +21,7 @@ def logins(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("change", "token", "message"),
     [
-        ({}, digest("token"), "not valid.*a few minutes"),
+        ({}, digest("token"), "not valid"),
         ({"invitation": ""}, "", "not valid"),
         ({"password": "$6$x"}, "token", "not valid"),
         ({"invitation": f"1:5:{digest('token')}"}, "token", "expired"),
@@ -31,6 +32,18 @@ def test_a_link_is_refused(logins, change, token, message):
     logins.accounts = [replace(ANN, **change)]
     with pytest.raises(Failure, match=message):
         logins.invited(token)
+
+
+def test_a_new_link_waits_for_its_account_but_a_replaced_or_old_one_does_not(logins):
+    new, old = (f"{'a' * 32}{int(time.time()) - age_s:08x}" for age_s in (5, 86400))
+    assert logins.invitee(new) == ""
+    logins.accounts = [replace(ANN, invitation=f"1:{2**33}:{digest(new)}")]
+    logins.invitations.add(digest(new))
+    assert logins.invitee(new) == "ann"
+    logins.accounts = [ANN]
+    for token in (new, old, new[:-1]):
+        with pytest.raises(Failure, match="not valid"):
+            logins.invitee(token)
 
 
 def test_a_link_stays_used_when_the_account_is_extended(logins):

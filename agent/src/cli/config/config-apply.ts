@@ -208,9 +208,7 @@ async function handIn(
     return taken[0] ?? 'the agent gave no answer for it'
   }
   let word = await add()
-  // Once it was in force here, a later version may have been built on it.
-  const isLost = [OUTDATED, OVERTAKEN].some((reason) => word.includes(reason))
-  const Refusal = isLost ? LostRace : word.startsWith(TOO_FEW_HOLD) ? ClusterError : NotApplied
+  const wasInForce = word.startsWith(TOO_FEW_HOLD)
   for (let tries = 1; word.startsWith(TOO_FEW_HOLD) && tries < SPREAD_TRIES; tries++) {
     if (tries === 1) context.writeError(`waiting: it is ${word}\n`)
     word = await add()
@@ -222,6 +220,10 @@ async function handIn(
       hint: 'see cluster-os status there; when it is healthy, check: cluster-os config history',
     })
   }
+  const isLost = [OUTDATED, OVERTAKEN].some((reason) => word.includes(reason))
+  // Unless a rival has replaced it, a later version may have been built on it.
+  const mayCount = wasInForce && (await isInHistory(config, flags, context))
+  const Refusal = mayCount ? ClusterError : isLost ? LostRace : NotApplied
   throw new Refusal('DESIRED', `version ${config.body.version} is not applied: ${word}`, {
     hint: word.includes(UNKNOWN_OPERATOR)
       ? 'register the operator first: cluster-os statement add operator.statement, from its folder'
@@ -229,6 +231,15 @@ async function handIn(
         ? 'if they are lost for good: cluster-os voters reset --to NODE'
         : 'compare it with the active configuration, then apply it again: cluster-os config diff FILE',
   })
+}
+
+async function isInHistory(
+  { body }: ConfigStatement,
+  flags: ConfigFlags,
+  context: CommandContext,
+): Promise<boolean> {
+  const { documents } = await askOnce<ConfigView>({ ask: 'config' }, flags, context)
+  return documents.findLast(({ version }) => version === body.version)?.digest === body.document
 }
 
 async function writeSigned(
