@@ -17,7 +17,7 @@ from .settings import LIVE
 from .stored import Secret, kubectl
 
 HERE = Path(__file__).resolve().parent.parent
-SOURCES = sorted([*HERE.glob("hub/*.*"), *HERE.glob("hub/templates/*")])
+SOURCES = sorted([*HERE.glob("hub/*.py"), *HERE.glob("hub/proxy/*"), *HERE.glob("hub/templates/*")])
 PROGRAM = hashlib.sha256(b"".join(map(Path.read_bytes, SOURCES))).hexdigest()
 
 

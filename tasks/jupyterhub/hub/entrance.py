@@ -1,4 +1,4 @@
-"""Decides, for proxy_guard.mts, which requests reach a notebook: decision 0048."""
+"""Decides, for proxy/guard.mts, which requests reach a notebook: decision 0048."""
 
 import hmac
 import json

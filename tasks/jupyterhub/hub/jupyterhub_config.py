@@ -8,6 +8,7 @@ import browsers
 import class_page
 import entrance
 import overview
+import rights
 import saved_replies
 import student_page
 from certificate import CertificateHandler, has_retired_authority, is_issued_by_cluster
@@ -19,7 +20,6 @@ from keys import KeysHandler
 from logins import ClusterAuthenticator
 from node import SETTINGS
 from patient_proxy import PatientProxy
-from rights import group_note
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 
@@ -59,8 +59,8 @@ default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", Certif
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
 default_handlers += [("/restore", RestoreHandler)]
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
-c.JupyterHub.template_vars["group_note"] = group_note
 c.JupyterHub.template_paths = ["/config/templates"]
+c.JupyterHub.template_vars["group_note"] = rights.group_note
 c.Authenticator.allow_all = True
 c.Authenticator.admin_users = set(SETTINGS["admins"])
 

@@ -10,13 +10,14 @@ from jupyterhub.objects import Server
 from jupyterhub.proxy import ConfigurableHTTPProxy
 from tornado.ioloop import PeriodicCallback
 
-GUARD = Path(__file__).with_name("proxy_guard.mts")
+GUARD = f"--import={Path(__file__).parent}/proxy/guard.mts"
 
 
 class PatientProxy(ConfigurableHTTPProxy):
     async def start(self) -> None:
+        others = os.environ.get("NODE_OPTIONS", "").replace(GUARD, "")
         os.environ.update(
-            NODE_OPTIONS=f"--import={GUARD}",
+            NODE_OPTIONS=f"{others} {GUARD}",
             HUB_API=f"http://127.0.0.1:{self.hub.port}/hub/api",
             HUB_ORIGIN=self.app.subdomain_host.rstrip("/"),
             HUB_LOGIN_COOKIE=COOKIE,
