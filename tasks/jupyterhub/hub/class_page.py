@@ -114,13 +114,14 @@ class ClassHandler(CoursePage):
             link = await self.ask(
                 "teach", course, action=action, student=student, is_admin=bool(user and user.admin)
             )
+            if link:
+                link["remains"] = await self.end_logins(student)
         except RuntimeError as error:
             self.set_status(403)
             return await self.show_class(course, error=str(error))
         if action == "link":
             url = f"https://{self.request.host}{self.hub.base_url}invite#{link['token']}"
-            link |= {"url": url, "student": student, "remains": await self.end_logins(student)}
-            return await self.show_class(course, link=link)
+            return await self.show_class(course, link=link | {"url": url, "student": student})
         if user:
             await self.stop_notebooks(user)
         self.redirect(self.request.path)

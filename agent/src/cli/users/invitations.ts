@@ -102,19 +102,20 @@ export async function applyWithInvitations(
       .map(csvCell)
       .join(','),
   )
-  const reportResets = await resetReport(
-    invited.map(({ name }) => name),
-    usersOf(view),
-    flags,
-    context,
-  )
+  const names = invited.map(({ name }) => name)
+  const reportResets = await resetReport(names, usersOf(view), flags, context)
+  const head = `Login,Name,Email,Link,Valid until${otherPages.map((_, at) => `,Other link ${at + 1}`).join('')}`
   // Excel needs the BOM to read UTF-8.
-  const csv = Buffer.from(`\ufeffLogin,Name,Email,Link,Valid until\r\n${rows.join('\r\n')}\r\n`)
+  const csv = Buffer.from(`\ufeff${[head, ...rows].join('\r\n')}\r\n`)
   const onTaken = async (): Promise<void> => {
     context.write(
       `invitations: ${escapeLine(file)}\nSend each person their own link. It works once, until ${until}.\n`,
     )
-    if (flags.link === true) context.write(`${page}#${links[0]?.token}\n`)
+    if (otherPages.length > 0) {
+      context.write('Add their other links, for a device that does not find the name.\n')
+    }
+    const printed = flags.link === true ? [page, ...otherPages] : []
+    for (const each of printed) context.write(`${each}#${links[0]?.token}\n`)
     await reportResets()
   }
   return withLinks(file, csv, context, (onSigned) =>
