@@ -8,10 +8,9 @@ from urllib.parse import quote
 
 from course_requests import COURSE, CoursePage, courses_of
 from jupyterhub import orm
-from logins import remains_of
 from node import CACHE, ErrorPage, gate, report
 from overview import Page
-from rights import lock_of
+from rights import lock_of, remains_of
 from tornado import web
 from tornado.ioloop import IOLoop
 

@@ -11,7 +11,7 @@ from jupyterhub.auth import Authenticator
 from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.login import LoginHandler
 from node import SETTINGS, gate
-from rights import SWEEP_S, Sweep, lock_of, log_out
+from rights import SWEEP_S, Sweep, lock_of, log_out, remains_of
 from throttle import Throttle
 from tornado import ioloop, web
 
@@ -36,14 +36,6 @@ async def is_password(handler: Any, name: str, password: str) -> bool:
     THROTTLE.failed(address, time.monotonic())
     await asyncio.sleep(2)
     return False
-
-
-async def remains_of(name: str) -> dict[str, Any]:
-    """What a reset has left, for the macro of that name."""
-    try:
-        return dict(await gate(ask="remains", user=name))
-    except RuntimeError as error:
-        return {"running": [f"jobs and pods cannot be listed: {error}"], "is_finished": False}
 
 
 class PasswordForm(BaseHandler):

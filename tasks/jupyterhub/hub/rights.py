@@ -53,6 +53,14 @@ def log_out(db: Any, user: Any, tokens: list[Any]) -> None:
     db.commit()
 
 
+async def remains_of(name: str) -> dict[str, Any]:
+    """What a reset has left, for remains.html."""
+    try:
+        return dict(await gate(ask="remains", user=name))
+    except RuntimeError as error:
+        return {"running": [f"jobs and pods cannot be listed: {error}"], "is_finished": False}
+
+
 class Sweep:
     """Runs every few seconds. Each step can be repeated, also by the next hub."""
 
