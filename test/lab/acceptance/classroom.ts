@@ -51,6 +51,7 @@ function invitationTests(test: Suite, lab: ServicesLab): void {
       await page.getByRole('link', { name: 'Password' }).click()
       await page.waitForURL(/password/)
       const fresh = { password: CHANGED_PASSWORD, again: CHANGED_PASSWORD }
+      await page.uncheck('#ends')
       await save(page, { old: 'wrong', ...fresh })
       assert.match(await page.innerText('#problem'), /current password is wrong/)
       await save(page, { old: PASSWORD, ...fresh })
