@@ -27,7 +27,7 @@ const HOLD = `(async () => {
     const content = { code: n + ' + 1', silent: false }
     const run = { header, parent_header: {}, metadata: {}, channel: 'shell', content }
     return {
-      files: (await fetch(baseUrl + 'api/contents', { headers })).ok,
+      files: (await fetch(baseUrl + 'api/contents', { headers, redirect: 'manual' })).ok,
       terminal: await answers(terminal, ['stdin', 'echo $((' + n + ' + 1))\\r'], String(n + 1)),
       kernel: await answers(kernel, run, String(n + 1)),
     }
