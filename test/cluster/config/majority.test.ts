@@ -81,6 +81,13 @@ test('a voter that has missed a confirmed change cannot replace it', async () =>
   assert.match((await voters[2].claim(config(1, '1'))) ?? '', /another change has come first/)
 })
 
+test('a voter that has a confirmed change refuses another of its version', async () => {
+  const { voters } = room()
+  assert.equal(await voters[0].spread(config(1)), '')
+  assert.match((await voters[0].claim(config(1, '1'))) ?? '', /another change has come first/)
+  assert.equal(await voters[0].claim(config(1)), undefined)
+})
+
 test('of two changes at once, at most one gets the version, and a claim ends', async () => {
   const { state, voters } = room()
   const said = await Promise.all([voters[0].claim(config(1)), voters[2].claim(config(1, '1'))])

@@ -63,8 +63,12 @@ export class Majority {
   /** Resolves to the reason why this configuration must not be added, if there is one. */
   async claim(config: ConfigStatement): Promise<string | undefined> {
     const { isValid, signed } = this.#port
+    // Adding it would replace the other one if its digest is lower.
+    const other = signed()
+    const isRival = other?.body.version === config.body.version && other.digest !== config.digest
+    if (isRival && isValid(config)) return OVERTAKEN
     // Adding it gives the reason, or finds it known.
-    if (!isValid(config) || config.body.version <= (signed()?.body.version ?? 0)) return undefined
+    if (!isValid(config) || config.body.version <= (other?.body.version ?? 0)) return undefined
     const { missing, hasNo } = await this.#askVoters('claim', config)
     if (missing === '') return undefined
     if (hasNo) return OVERTAKEN
