@@ -43,18 +43,18 @@ async function start(page: Page, place = 'Kubernetes'): Promise<void> {
   await page.waitForURL(/\/user\/[^/]+\/lab/, { waitUntil: 'commit' })
 }
 
-async function enter(browser: Browser, lab: ServicesLab, name: string, password = PASSWORD) {
+async function enter(browser: Browser, lab: ServicesLab, name: string) {
   const page = await newPage(browser, lab.hubUrl)
   await page.goto('/hub/login?next=/hub/home')
   await page.fill('#username_input', name)
-  await page.fill('#password_input', password)
+  await page.fill('#password_input', PASSWORD)
   await page.click('#login_submit')
   await page.waitForURL(/\/hub\/home$/)
   return page
 }
 
 async function openNotebook(page: Page): Promise<void> {
-  await page.goto('/hub/user-redirect/lab?reset')
+  await page.goto('/user/vera/lab?reset')
   await page.locator('.jp-LauncherCard[data-category=Notebook][title="demo"]').click()
   await page.getByText('demo | Idle').waitFor()
 }
@@ -63,8 +63,8 @@ const untilStatus = (page: Page, path: string, status: number) =>
   until(`${path} gives ${status}`, async () => (await page.request.get(path)).status() === status)
 
 /** A token, a key, an SSH login, a scrontab line, and a waiting and a running job. */
-async function holdOthers(lab: ServicesLab, password: string) {
-  const token = await askHub(lab.node, '', 'vera', password)
+async function holdOthers(lab: ServicesLab) {
+  const token = await askHub(lab.node, '', 'vera', PASSWORD)
   const key = await lab.node.read(
     "test -e /root/vera || ssh-keygen -qt ed25519 -N '' -f /root/vera; cat /root/vera.pub",
   )
@@ -125,7 +125,8 @@ export function ownAccountTests(test: Suite, lab: ServicesLab): void {
 function invitationTests(test: Suite, lab: ServicesLab): void {
   test('account: a link works as soon as it is printed, and Save may be tapped twice', () =>
     inBrowser(async (browser) => {
-      const add = async (words: string) => linkIn(await lab.operate(`user add ${words} --link`))
+      const add = async (words: string) =>
+        linkIn(await lab.operate(`user add ${words} --link --url ${lab.hubUrl}`))
       const page = await follow(browser, await add('tom --groups optics,optics-teachers'))
       await save(page, { password: PASSWORD, again: PASSWORD })
       await add('wim --groups optics')
@@ -208,9 +209,9 @@ function resetTests(test: Suite, lab: ServicesLab): void {
       await openNotebook(notebook)
       assert.equal(await runCell(notebook, 'unsaved = 41; unsaved'), '41')
       const works = await holdAccess(browser, await enter(browser, lab, 'vera'))
-      const held = await holdOthers(lab, PASSWORD)
+      const held = await holdOthers(lab)
       await hub.goto('/hub/password')
-      await save(hub, { old: PASSWORD, password: `${PASSWORD}!`, again: `${PASSWORD}!` })
+      await save(hub, { old: PASSWORD, password: PASSWORD, again: PASSWORD })
       assert.match(
         await hub.innerText('#saved'),
         new RegExp(`job ${held.running} on node\\d: essay`),
@@ -229,12 +230,12 @@ function resetTests(test: Suite, lab: ServicesLab): void {
 
   test('account: after a reset no way in works, also when the hub has moved', () =>
     inBrowser(async (browser) => {
-      const page = await enter(browser, lab, 'vera', `${PASSWORD}!`)
+      const page = await enter(browser, lab, 'vera')
       await start(page)
       const works = await holdAccess(browser, page)
       assert.deepEqual(await works(), all(true))
-      const held = await holdOthers(lab, `${PASSWORD}!`)
-      const printed = await lab.operate('user invite vera --link')
+      const held = await holdOthers(lab)
+      const printed = await lab.operate(`user invite vera --link --url ${lab.hubUrl}`)
       assert.match(printed, new RegExp(`vera: job ${held.running} on node\\d: essay`))
       const everything = async () => ({ ...(await works()), ...(await held.works()) })
       await untilNone(everything)
@@ -254,7 +255,7 @@ function resetTests(test: Suite, lab: ServicesLab): void {
       const [page, teacher] = [await enter(browser, lab, 'vera'), await enter(browser, lab, 'tom')]
       await start(page, 'SLURM')
       const works = await holdAccess(browser, page)
-      const held = await holdOthers(lab, PASSWORD)
+      const held = await holdOthers(lab)
       teacher.on('dialog', (dialog) => void dialog.accept())
       await teacher.goto(CLASS)
       await teacher.getByRole('button', { name: 'New link: vera' }).click()
