@@ -19,6 +19,10 @@ COOKIE = f"__{'Secure' if HAS_SUBDOMAINS else 'Host'}-cluster-os-login"
 # Our table in the hub's database: the browsers that have logged out, until their cookies expire.
 LOGOUTS = "cluster_os_logouts_v1"
 MAX_LOGOUTS = 100
+# By login name: the cookie of the browser that changes the password, and until when it still opens
+# notebooks. JupyterLab gives a kernel up if one request is refused before the new cookie is there.
+REPLACED: dict[str, tuple[str, float]] = {}
+OVERLAP_S = 30
 
 plain_user, plain_set, plain_clear = (
     BaseHandler.get_current_user_cookie,
@@ -40,6 +44,15 @@ def login_of(handler: Any, cookie: str) -> tuple[Any, str]:
     if not browser or handler.db.execute(query, {"id": browser}).first():
         return None, ""
     return handler.db.query(orm.User).filter_by(cookie_id=cookie_id).first(), browser
+
+
+def overlap(handler: Any, name: str) -> None:
+    REPLACED[name] = handler.get_cookie(COOKIE, ""), time.monotonic() + OVERLAP_S
+
+
+def is_overlapping(name: str, cookie: str) -> bool:
+    replaced, until = REPLACED.get(name, ("", 0))
+    return time.monotonic() < until and secrets.compare_digest(replaced.encode(), cookie.encode())
 
 
 def scope_of(handler: Any) -> dict[str, Any]:
@@ -64,6 +77,7 @@ def clear_login_cookie(handler: Any, name: str | None = None) -> None:
     user, browser = login_of(handler, handler.get_cookie(COOKIE, ""))
     if user is None:
         return
+    REPLACED.pop(user.name, None)
     db, now = handler.db, int(time.time())
     values = {"id": browser, "user": user.id, "at": now}
     values["expired"] = now - 86400 * handler.cookie_max_age_days

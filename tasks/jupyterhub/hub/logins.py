@@ -55,13 +55,15 @@ class PasswordForm(BaseHandler):
         async with lock_of(name):
             await gate(**request, password=self.field("password"), ssh_key=self.field("ssh_key"))
             THROTTLE.succeeded(name)
+            if session:
+                browsers.overlap(self, name)
             # The password is saved, and the next sweep catches up.
             with suppress(RuntimeError):
                 await self.authenticator.sweep.follow_reset(name, session=session)
             user = await self.auth_to_user({"name": name})
             tokens = [each for each in user.api_tokens if each.client_id != API_CLIENT]
             others = [each for each in tokens if not session or each.session_id != session]
-            log_out(self.db, user.orm_user, others)
+            log_out(self.db, user.orm_user, others, is_own_change=bool(session))
         return user
 
 

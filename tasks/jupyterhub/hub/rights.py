@@ -10,6 +10,7 @@ from typing import Any
 from weakref import WeakKeyDictionary, WeakValueDictionary
 
 from aiohttp import ClientError
+from browsers import REPLACED
 from entrance import API_CLIENT
 from jupyterhub import orm, roles
 from jupyterhub.utils import new_token
@@ -46,7 +47,9 @@ def group_note(user: Any) -> str:
     return "" if is_over else NOTES.get(change, "")
 
 
-def log_out(db: Any, user: Any, tokens: list[Any]) -> None:
+def log_out(db: Any, user: Any, tokens: list[Any], is_own_change: bool = False) -> None:
+    if not is_own_change:
+        REPLACED.pop(user.name, None)
     user.cookie_id = new_token()
     for each in (*tokens, *user.oauth_codes):
         db.delete(each)
@@ -191,7 +194,7 @@ class Sweep:
                 token.scopes = [e for e in token.scopes if e.startswith("users:activity")]
             elif token.client_id == API_CLIENT or not session or token.session_id != session:
                 ended.append(token)
-        log_out(self.db, user.orm_user, ended)
+        log_out(self.db, user.orm_user, ended, is_own_change=bool(session))
 
     def stop_after_resets(self) -> None:
         query = text(f"select name, max(at) from {RESETS} group by name")

@@ -210,6 +210,8 @@ function resetTests(test: Suite, lab: ServicesLab): void {
       assert.equal(await runCell(notebook, 'unsaved = 41; unsaved'), '41')
       const works = await holdAccess(browser, await enter(browser, lab, 'vera'))
       const held = await holdOthers(lab)
+      const copy = await newPage(browser, lab.hubUrl)
+      await copy.context().addCookies(await context.cookies())
       await hub.goto('/hub/password')
       await save(hub, { old: PASSWORD, password: PASSWORD, again: PASSWORD })
       assert.match(
@@ -218,6 +220,7 @@ function resetTests(test: Suite, lab: ServicesLab): void {
       )
       assert.deepEqual(await works(), all(false))
       await untilNone(held.works)
+      await untilStatus(copy, '/user/vera/api/status', 403)
       assert.equal(await runCell(notebook, 'unsaved + 1'), '42')
       await notebook.keyboard.press('Control+s')
       await untilThere(lab.node, "grep -q 'unsaved + 1' ~vera/*.ipynb")
