@@ -184,10 +184,10 @@ test('user add --link prints the link, and a second one says that it is a reset'
   }
 })
 
+const add = (name: string) => `add ${name} --link --url https://hub.example --out HOME/${name}.csv`
+
 test('changes that come at once are all applied, each with links that work', async () => {
   const names = ['ann', 'bob', 'cy']
-  const add = (name: string) =>
-    `add ${name} --link --url https://hub.example --out HOME/${name}.csv`
   const calls = await Promise.all(names.map((name) => call(user(add(name)))))
   assert.ok(calls.some(({ stderr }) => stderr.includes('another change came first')))
   const { users } = await active()
@@ -199,10 +199,10 @@ test('changes that come at once are all applied, each with links that work', asy
   }
 })
 
+const refused = (flags: string) => failed(user(`add ann --link ${LINKS} ${flags}`.trim()))
+
 test('a refused change leaves no file of links, and keeps the one that it would replace', async () => {
   await done(`operator add unknown -o ${lab()} --force ${WITH} --new-password-file HOME/pw`)
-  const refused = (flags: string) =>
-    failed(user(`add ann --link ${LINKS} ${flags}`.trim()))
   assert.match((await refused('')).message, /is not applied/)
   writeFileSync(at('links.csv'), 'earlier links')
   assert.match((await refused('--force')).message, /is not applied/)

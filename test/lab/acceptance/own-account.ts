@@ -118,15 +118,17 @@ async function moveHub(lab: ServicesLab, page: Page): Promise<void> {
 export function ownAccountTests(test: Suite, lab: ServicesLab): void {
   invitationTests(test, lab)
   browserTests(test, lab)
+  changeTests(test, lab)
   resetTests(test, lab)
   rightsTests(test, lab)
 }
 
 function invitationTests(test: Suite, lab: ServicesLab): void {
+  const add = async (words: string) =>
+    linkIn(await lab.operate(`user add ${words} --link --url ${lab.hubUrl}`))
+
   test('account: a link works as soon as it is printed, and Save may be tapped twice', () =>
     inBrowser(async (browser) => {
-      const add = async (words: string) =>
-        linkIn(await lab.operate(`user add ${words} --link --url ${lab.hubUrl}`))
       const page = await follow(browser, await add('tom --groups optics,optics-teachers'))
       await save(page, { password: PASSWORD, again: PASSWORD })
       await add('wim --groups optics')
@@ -198,7 +200,7 @@ function browserTests(test: Suite, lab: ServicesLab): void {
     }))
 }
 
-function resetTests(test: Suite, lab: ServicesLab): void {
+function changeTests(test: Suite, lab: ServicesLab): void {
   test('account: a change of password ends the other ways in, and the open notebook is saved', () =>
     inBrowser(async (browser) => {
       const context = await browser.newContext({ ignoreHTTPSErrors: true, baseURL: lab.hubUrl })
@@ -230,7 +232,9 @@ function resetTests(test: Suite, lab: ServicesLab): void {
       await untilThere(lab.node, `${SSH} true`)
       await lab.as('vera', `scontrol release ${held.waiting}; scancel --me`)
     }))
+}
 
+function resetTests(test: Suite, lab: ServicesLab): void {
   test('account: after a reset no way in works, also when the hub has moved', () =>
     inBrowser(async (browser) => {
       const page = await enter(browser, lab, 'vera')
