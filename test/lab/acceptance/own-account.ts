@@ -227,7 +227,7 @@ function changeTests(test: Suite, lab: ServicesLab): void {
       await notebook.keyboard.press('Control+s')
       await untilThere(lab.node, "grep -q 'unsaved + 1' ~vera/*.ipynb")
       await hub.goto('/hub/keys')
-      await hub.getByRole('button', { name: 'Use again' }).click()
+      await hub.getByRole('button', { name: 'Use again' }).first().click()
       await hub.getByText('in ~/.ssh/authorized_keys').waitFor()
       await untilThere(lab.node, `${SSH} true`)
       await lab.as('vera', `scontrol release ${held.waiting}; scancel --me`)
