@@ -21,6 +21,8 @@ commands:
       --nodes <group>: the group of nodes that is kept for the lessons (all)
       --expires <day>: the last day of the students' accounts, as 2027-06-30, or never
       --prefix <letters>: goes before a student number in a login name (s)
+      --columns <headings>: headings that are not known, as login=Kennung,number=Nr
+      --encoding <name>: the code page of a list that is not Unicode (detected)
       --same-person: give a removed user's uid and files back
       --out <file>: the CSV file for the invitations (beside the operator key)
       --force: replace that file

@@ -15,6 +15,7 @@ const PACKAGE_PLACES: Record<string, RegExp> = {
   bcryptjs: /^agent\/src\/engine\/template\/filters\/password\.ts$/,
   'csv-parse': /^agent\/src\/(?:cli\/users\/class-list|engine\/lookups\/tables)\.ts$/,
   'iconv-lite': /^agent\/src\/shared\/text\/codecs\.ts$/,
+  jschardet: /^agent\/src\/cli\/users\/code-page\.ts$/,
   'ipaddr.js': /^agent\/src\/shared\/text\/ip\.ts$/,
   '@renovatebot/pep440': /^agent\/src\/shared\/value\/pep440\.ts$/,
   'fast-string-width': /^agent\/src\/cli\/common\/table\.ts$/,

@@ -89,7 +89,7 @@ def assignment_named(book: Any, name: str) -> Any:
 
 
 def add_students(book: Any) -> None:
-    """With the class list's addresses and numbers. What a teacher has entered stays."""
+    """The class list's names and numbers win, as marks are matched by them and it may be corrected."""
     listed: dict[str, dict[str, str]] = {}
     # Collecting must also work in a notebook from before this node had the service.
     with suppress(Failure):
@@ -101,7 +101,10 @@ def add_students(book: Any) -> None:
         )
         own = listed.get(each.pw_name, {})
         student.email = student.email or own.get("email") or None
-        student.lms_user_id = student.lms_user_id or own.get("student_number") or None
+        student.lms_user_id = own.get("student_number") or student.lms_user_id
+        # Only a teacher enters a first name.
+        if each.pw_gecos and not student.first_name:
+            student.last_name = each.pw_gecos
     book.db.commit()
 
 

@@ -78,7 +78,12 @@ async function addCourse(
   }
   const view = await activeConfig(flags, context)
   const uids = new Uids(view, flags, context)
-  const listed = listedRows({ file, groups: [name], uids, withNumbers: true }, view, flags, context)
+  const listed = await listedRows(
+    { file, groups: [name], uids, withNumbers: true },
+    view,
+    flags,
+    context,
+  )
   const teachers = teacherRows(name, flags.teachers ?? '', listed, uids, view)
   const students = listed.filter(
     (row) => !teachers.some(({ entry }) => entry.name === row.entry.name),

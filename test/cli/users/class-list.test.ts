@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { readClassList } from '../../../agent/src/cli/users/class-list.ts'
+import { type ListFlags, readClassList } from '../../../agent/src/cli/users/class-list.ts'
+import { encodeAs } from '../../../agent/src/shared/text/codecs.ts'
 import { decodeText } from '../../../agent/src/shared/text/encoding.ts'
 import { suite } from '../../harness.ts'
 
@@ -8,11 +9,11 @@ const test = suite('cli/users/class-list')
 
 const fixture = (name: string) =>
   readFileSync(new URL(`../../fixtures/class-lists/${name}.csv`, import.meta.url), 'utf8')
-const read = (content: string | Buffer) =>
-  readClassList(decodeText(Buffer.from(content), 'list'), 'list', 's')
+const read = (content: string | Buffer, flags: ListFlags = {}) =>
+  readClassList(decodeText(Buffer.from(content), 'list'), 'list', flags)
 
-function people(content: string | Buffer): string[] {
-  const list = read(content)
+function people(content: string | Buffer, flags: ListFlags = {}): string[] {
+  const list = read(content, flags)
   assert.deepEqual(list.problems, [])
   return list.people.map(({ name, comment }) => `${name}: ${comment}`)
 }
@@ -67,9 +68,59 @@ test('without a known heading, the only column of addresses is read', () => {
   assert.throws(() => read('a@x.org,tutor@x.org\nb@x.org,tutor@x.org'), /no column of login names/)
 })
 
-test('a name that Windows-1252 garbles is refused', () => {
-  const { problems } = read(Buffer.from('Login,Name\nlk,\xa3ukasz', 'latin1'))
-  assert.match(String(problems), /^2,.*save the file as CSV UTF-8/)
+test("the platforms' exports give the name, the address and the site's number", () => {
+  for (const text of [
+    'OrgDefinedId,Username,Last Name,First Name,Email,End-of-Line Indicator\n#007,#al,Lee,Ann,al@x.org,#',
+    'Student Name,Student ID,Student SIS ID,Email\nAnn Lee,71,007,al@x.org',
+    'LastName,FirstName,ID,SIS User ID,SIS Login ID\n  Points Possible,,,,\nLee,Ann,71,007,al@x.org\nStudent,Test,73,,5f1c',
+    '"Last Name","First Name","Username","Student ID","Last Access"\n"Lee","Ann","al@x.org","007",""',
+    'Last Name,First Name,Email Address,Student ID,Quiz\nDate,,,,1-Oct-26\nPoints,,,,100\nLee,Ann,al@x.org,007,90',
+    'Vorname,Nachname,ID-Nummer,E-Mail-Adresse\nAnn,Lee,007,al@x.org',
+    'Nome,Cognome,"Codice identificativo",Username,"Indirizzo email"\nAnn,Lee,007,al,al@x.org',
+  ]) {
+    assert.deepEqual(people(text), ['al: Ann Lee'])
+    assert.partialDeepStrictEqual(read(text).people, [{ email: 'al@x.org', number: '007' }])
+  }
+})
+
+test('--columns names a heading, chooses among two, or leaves a column out', () => {
+  const text = 'Имя;Логин 1;Email;E-mail;Student ID\nАнна;ann;a@x.org;b@x.org;2E+11'
+  const columns = 'name=имя, login=Логин 1,email=Email,number='
+  assert.match(
+    String(read(text.replace(';E-mail', ';Mail'), { columns: 'number=' }).problems),
+    /--columns/,
+  )
+  assert.deepEqual(people(text.replace(';E-mail', ';Mail'), { columns }), ['ann: Анна'])
+  assert.throws(() => read(text, { columns: 'login=Kennung' }), /no header with "Kennung"/)
+  assert.throws(() => read(text, { columns: 'shoe=Email' }), /cannot use "shoe=Email"/)
+})
+
+test('a list in a code page gives the same names as in UTF-8, and --encoding decides', () => {
+  const listOf = (names: string): string =>
+    `Name;Email\n${names
+      .split(',')
+      .map((name, at) => `${name};u${at}@example.edu\n`)
+      .join('')}`
+  for (const [encoding, names] of [
+    ['cp1252', 'José Núñez,María García'],
+    ['cp1252', 'Niccolò Così'],
+    ['cp1252', 'Seán Ó Briain'],
+    ['cp1252', 'Søren Ærø,Åsa Öberg'],
+    ['cp1250', 'Jiří Dvořák,Zdeněk Čech'],
+    ['cp1250', 'Łukasz Wójcik,Paweł Żak'],
+    ['cp1251', 'Анна Иванова'],
+    ['cp1254', 'Ayşe Yılmaz'],
+    ['cp850', 'Björn Jäger,René Léger'],
+    ['shift_jis', '山田 花子,佐藤 太郎,鈴木 さくら'],
+    ['cp949', '김민준,이서연'],
+  ] as const) {
+    assert.deepEqual(people(encodeAs(listOf(names), encoding)), people(listOf(names)))
+  }
+  const pasted = Buffer.concat([encodeAs(listOf('Jürgen'), 'cp1252'), Buffer.from('Zoë;z@x.org')])
+  assert.deepEqual(people(pasted), ['u0: Jürgen', 'z: Zoë'])
+  const mac = encodeAs(listOf('Zoë'), 'macroman')
+  assert.deepEqual(people(mac, { encoding: 'macroman' }), ['u0: Zoë'])
+  assert.throws(() => read(mac, { encoding: 'runes' }), /the encoding runes is not known/)
 })
 
 test('duplicates and ambiguous rows are named with their line', () => {
@@ -78,6 +129,12 @@ test('duplicates and ambiguous rows are named with their line', () => {
     ['Login,Email\na,a@x.org\nb,a@x.org', /^3,a@x.org is also on line 2$/],
     ['Student number\n2.02E+07', /^2,.*formatted number/],
     ['Student number\n2E7', /^2,.*formatted number/],
+    ...['2.02312E+11', '20231235.0', '"20,231,237"', '####'].map(
+      (number) => [`Login,ID number\na,${number}`, /^2,cell B2, .* is a formatted number/] as const,
+    ),
+    ['Login,ID number\na,see above', /^2,cell B2, .* is not a student number/],
+    ['Login,ID number\na,7\nb,\nc,\nd,7', /^5,two people .* 7, in the cells B2 and B5$/],
+    ['Login,Name\na,?ukasz', /^2,.*is garbled/],
     ['Name,Login\nDoe, Jane,jd', /^2,it has more cells/],
     ['Name,Login\nJane Doe,', /^2,it has no login name/],
     ['Login,Email\na,a@x', /^2,.*not an e-mail address/],
@@ -91,7 +148,7 @@ test('duplicates and ambiguous rows are named with their line', () => {
     ['Login,Name\na,x:0', /^2,the name must be/],
     ['Login,Note\na,\nb,"open\nc,', /^3,its quotes do not match$/],
     ['Login,Note\na,"open\nb,"next"\nc,', /^2,its quotes do not match$/],
-    ['Email,E-mail\na@x.org,b@x.org', /^1,two columns give the email$/],
+    ['Email,E-mail\na@x.org,b@x.org', /^1,two columns give the email;/],
     ['Ann,ann\nName,Login\nZoe,zoe', /^1,it is above the header$/],
     ['Login', /^1,nobody is listed/],
   ] as const) {

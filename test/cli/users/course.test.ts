@@ -7,7 +7,7 @@ import { readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts
 import { pause, systemClock } from '../../../agent/src/shared/sys/clock.ts'
 import { type Running, startAgent } from '../../cluster/agent/running.ts'
 import { suite } from '../../harness.ts'
-import { at, done, failed, WITH, withHome } from '../operator.ts'
+import { at, call, done, failed, WITH, withHome } from '../operator.ts'
 
 const test = suite('cli/users/course', { timeoutMs: 180_000 })
 withHome(test)
@@ -79,6 +79,25 @@ test('the same command changes nothing, and with a longer list invites only the 
   await done(add(4, '--hours none'))
   const left = (await active()).roles.get('slurm')?.vars['slurm_timetable']
   assert.equal(JSON.stringify(left), JSON.stringify([OTHER_LESSON]))
+})
+
+test('a corrected list corrects names and numbers, and says so; a damaged one is refused', async () => {
+  const command = add(2, TEACHERS)
+  const list = (rows: string) =>
+    writeFileSync(at('class.csv'), `Name,Email,ID number\n${rows}`, 'latin1')
+  await done(command)
+  await active()
+  list('Jürgen Müller,s.0@example.edu,001\nStudent 1,s.1@example.edu,000')
+  const { stderr } = await call(command)
+  assert.match(stderr, /read as Windows-1252\n  Jürgen Müller\n/)
+  assert.match(stderr, /^s\.0: the student number changes from 000 to 001$/m)
+  assert.partialDeepStrictEqual((await active()).users, [
+    { name: 's.0', comment: 'Jürgen Müller', student_number: '001' },
+  ])
+  list('Student 0,s.0@example.edu,1\nLate,late@example.edu,000')
+  const refused = (await call(command)).stderr
+  assert.match(refused, /:2: the student number 001 has become 1;/)
+  assert.match(refused, /:3: s\.1, who is not in the list, also has the student number 000/)
 })
 
 test('a latecomer who would outlast the class is pointed out', async () => {

@@ -130,6 +130,8 @@ export const CLUSTER_OPTIONS = {
     ['--expires <day>', 'add, import: the last day of the account, as 2027-06-30, or never'],
     ['--group <names>', 'import: add everybody to these groups, a,b'],
     ['--prefix <letters>', 'import: goes before a student number (s)'],
+    ['--columns <headings>', 'import: headings that are not known, as login=Kennung,number=Nr'],
+    ['--encoding <name>', 'import: the code page of a list that is not Unicode (detected)'],
     ['--keep-ids', "import: take the list's columns uid, gid and group, as for an old cluster"],
     ['--no-invite', 'import: create no invitations'],
     ['--out <file>', 'add, import, invite: the CSV file for the links (beside the operator key)'],

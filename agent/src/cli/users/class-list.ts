@@ -1,8 +1,10 @@
-// Reads a class list as spreadsheets, Moodle and Canvas save it: docs/operate/users.md.
+// Reads a class list as spreadsheets and learning platforms save it: docs/operate/users.md.
 import { parse } from 'csv-parse/sync'
-import { EMAIL, FULL_NAME, LOGIN_NAME } from '../../cluster/config/users.ts'
+import { EMAIL, FULL_NAME, LOGIN_NAME, STUDENT_NUMBER } from '../../cluster/config/users.ts'
 import { ClusterError } from '../../shared/errors.ts'
-import { encodeText, hasRawBytes, textLines } from '../../shared/text/encoding.ts'
+import { hasRawBytes, textLines } from '../../shared/text/encoding.ts'
+import { inCodePage } from './code-page.ts'
+import { type Chosen, type Column, chosenColumns, columnsOf, lettersOf } from './list-columns.ts'
 
 export interface Person {
   readonly line: number
@@ -24,6 +26,17 @@ export interface ClassList {
   readonly problems: readonly Problem[]
   /** How the file was read. */
   readonly notes: readonly string[]
+  /** The code page of a file that is not Unicode. Its names may be read wrongly. */
+  readonly encoding?: string | undefined
+}
+
+/** The flags of the same names. */
+export interface ListFlags {
+  /** Goes before a login name that starts with a digit. */
+  readonly prefix?: string
+  readonly keepIds?: boolean
+  readonly columns?: string
+  readonly encoding?: string
 }
 
 interface Row {
@@ -31,27 +44,6 @@ interface Row {
   readonly cells: readonly string[]
 }
 
-/** Headings, in lowercase and with letters only. */
-const COLUMNS = {
-  login:
-    /^(?:user(?:name)?|(?:sis)?login(?:name|id)?|netid|benutzername|anmeldename|nomdutilisateur|nombredeusuario)$/,
-  email:
-    /^(?:(?:student|adresse)?e?mail(?:address|adresse)?|(?:adressede)?courriel|(?:direccionde)?correo(?:electronico)?)$/,
-  'student number':
-    /^(?:idnumber|student(?:number|no|id)|sisuserid|matrikelnummer|numerodidentification|numerodeid)$/,
-  'full name': /^(?:(?:full|student)?name|student)$/,
-  'first name': /^(?:first(?:name)?|givenname|forename|vorname|prenom|nombre)$/,
-  'last name': /^(?:last(?:name)?|surname|familyname|nachname|nom(?:defamille)?|apellidos?)$/,
-}
-/** A class list may have these headings with other meanings. */
-const WITH_IDS = {
-  ...COLUMNS,
-  uid: /^(?:uid(?:number)?|userid)$/,
-  gid: /^(?:gid(?:number)?|groupid)$/,
-  group: /^(?:primary)?group(?:name)?$/,
-}
-type Column = keyof typeof WITH_IDS
-type Headings = Partial<typeof WITH_IDS>
 const IDENTIFYING: readonly Column[] = ['login', 'email', 'student number']
 const MAX_TITLE_ROWS = 50
 const MAX_IGNORED = 20
@@ -62,21 +54,13 @@ const NOT_A_LOGIN = /^(?:total|sum|count|null|none|nan|true|false)$/
 const TOTALS = /^(?:(?:grand|sub)?totals?|sum|count|average|(?:gesamt)?summe|gesamt|anzahl|somme)$/
 /** Below this, the sum of the student numbers may be the next student's number. */
 const MIN_SUM = 1000
-/** Letters of other code pages, as Windows-1252 reads them. */
-const GARBLED = /[\u0080-\u009f¡-©¯³¹¼-¿×÷]/
-
-const lettersOf = (cell: string): string =>
-  cell
-    .normalize('NFD')
-    .toLowerCase()
-    .replaceAll(/[^a-z]/g, '')
-
-const columnsOf = ({ cells }: Row, headings: Headings): (Column | undefined)[] =>
-  cells.map((cell) =>
-    (Object.keys(headings) as Column[]).find(
-      (column) => !/[\d@]/.test(cell) && headings[column]?.test(lettersOf(cell)),
-    ),
-  )
+/** With an exponent, a decimal point, thousands, or too wide for its cell. */
+const DAMAGED_NUMBER =
+  /^(?:\d(?:[.,]\d+)?e\+?\d{1,2}|\d+[.,]0+|\d{1,3}(?:[.,'’ ]\d{3})+(?:[.,]0+)?|#+)$/i
+/** What is left of a letter that an encoding lacks. */
+const UNREADABLE = /[\ufffd\u0080-\u009f]|\p{L}\?|\?[\p{L}?]/u
+/** The first cell of the rows that Canvas and Google Classroom put below the header. */
+const OF_PLATFORM = /^(?:Points Possible|Points|Date)$/
 
 const cleaned = (cell: string): string =>
   cell
@@ -131,12 +115,15 @@ function addressTableOf(read: ReturnType<typeof rowsOf>) {
 }
 
 /** The header is the row with the most known headings, by whichever delimiter gives the most. */
-function tableOf(text: string, file: string, headings: Headings) {
+function tableOf(text: string, file: string, chosen: Chosen, withIds: boolean) {
   const readings = [',', ';', '\t'].map((delimiter) => rowsOf(text, delimiter))
+  const named = [...chosen].filter(([, heading]) => heading !== '')
   const candidates = readings.flatMap((read) =>
     read.rows.slice(0, MAX_TITLE_ROWS).flatMap((header) => {
-      const columns = columnsOf(header, headings)
-      const isHeader = IDENTIFYING.some((column) => columns.includes(column))
+      const columns = columnsOf(header.cells, chosen, withIds)
+      const isHeader =
+        IDENTIFYING.some((column) => columns.includes(column)) &&
+        named.every(([column]) => columns.includes(column))
       const used = columns.flatMap((column, at) =>
         column ? [`${column} from "${header.cells[at]}"`] : [],
       )
@@ -148,16 +135,34 @@ function tableOf(text: string, file: string, headings: Headings) {
       return isHeader ? [{ ...read, header, columns, notes, known: used.length }] : []
     }),
   )
+  if (candidates.length === 0 && named.length > 0) {
+    const headings = named.map(([, heading]) => `"${heading}"`).join(' and ')
+    throw new ClusterError('USAGE', `${file} has no header with ${headings}`, {
+      hint: 'check --columns; the header also needs a column of login names, addresses or numbers',
+    })
+  }
   const best =
     candidates.toSorted((a, b) => b.known - a.known)[0] ?? readings.flatMap(addressTableOf)[0]
   if (best !== undefined) return best
   throw new ClusterError('USAGE', `${file} has no column of login names, addresses or numbers`, {
-    hint: 'it needs a header with Username, Email or Student number, and commas, semicolons or tabs between the cells',
+    hint: 'it needs a header with Username, Email or Student number, and commas, semicolons or tabs between the cells; name another heading with --columns login=HEADING',
   })
 }
 
 /** A person, or what is wrong with the row. */
-function personOf(line: number, cell: (of: Column) => string, prefix: string): Person | string {
+function personOf(
+  line: number,
+  cell: (of: Column) => string,
+  prefix: string,
+  numberCell: string,
+): Person | string {
+  const number = cell('student number').replace(/^'|^-$/, '')
+  if (DAMAGED_NUMBER.test(number)) {
+    return `cell ${numberCell}, "${number}", is a formatted number; export the list again, and keep that column as text`
+  }
+  if (number !== '' && !STUDENT_NUMBER.test(number)) {
+    return `cell ${numberCell}, "${number}", is not a student number; to leave them out, add --columns number=`
+  }
   const given = IDENTIFYING.map(cell).find(Boolean)
   if (given === undefined) return 'it has no login name, e-mail address or student number'
   const email = (cell('email') || (given.includes('@') ? given : '')).toLowerCase()
@@ -181,7 +186,6 @@ function personOf(line: number, cell: (of: Column) => string, prefix: string): P
   const comment = parts.join(' ').trim()
   if (!FULL_NAME.test(comment))
     return 'the name must be one line of up to 200 characters, without a colon'
-  const number = cell('student number').replace(/^'/, '')
   const isDerived = cell('login') === '' || given.includes('@')
   const ids = { uid: cell('uid'), gid: cell('gid'), group: cell('group') }
   return { line, name, comment, email, number, ids, isDerived }
@@ -193,12 +197,23 @@ function isTotals(cells: readonly string[], number: number, sum: number): boolea
   return number > 0 && (isSum || TOTALS.test(lettersOf(cells.join(''))))
 }
 
-function* duplicates(people: readonly Person[]): Generator<Problem> {
-  const seen = new Map<string, number>()
-  for (const { line, name, email } of people) {
+/** As a spreadsheet names it. A cell with several lines shifts the rows below it. */
+const cellName = (at: number, line: number): string =>
+  `${at < 26 ? '' : String.fromCodePoint(64 + Math.floor(at / 26))}${String.fromCodePoint(65 + (at % 26))}${line}`
+
+function* duplicates(people: readonly Person[], numberAt: number): Generator<Problem> {
+  const [seen, numbers] = [new Map<string, number>(), new Map<string, number>()]
+  for (const { line, name, email, number } of people) {
     const twice = [email, name].find((each) => each !== '' && seen.has(each))
+    const other = number === '' ? undefined : numbers.get(number)
     if (twice !== undefined) yield [line, `${twice} is also on line ${seen.get(twice)}`]
-    else seen.set(name, line).set(email, line)
+    else if (other !== undefined) {
+      const cells = [other, line].map((each) => cellName(numberAt, each)).join(' and ')
+      yield [line, `two people have the student number ${number}, in the cells ${cells}`]
+    } else {
+      seen.set(name, line).set(email, line)
+      numbers.set(number, line)
+    }
   }
 }
 
@@ -212,54 +227,57 @@ function plainText(decoded: string, file: string): string {
       hint: 'delete the rows and columns that are not needed',
     })
   }
-  const windows = new TextDecoder('windows-1252')
-  return lines
-    .map((each) => (hasRawBytes(each) ? windows.decode(encodeText(each)) : each))
-    .join('\n')
+  return lines.join('\n')
 }
 
-/** `decoded`: as `decodeText` gives it. `prefix` goes before a name that starts with a digit. */
-export function readClassList(
-  decoded: string,
-  file: string,
-  prefix: string,
-  withIds = false,
-): ClassList {
+/** `decoded`: as `decodeText` gives it. */
+export function readClassList(decoded: string, file: string, flags: ListFlags = {}): ClassList {
+  const plain = plainText(decoded, file)
+  const { text, encoding } = hasRawBytes(plain)
+    ? inCodePage(plain, flags.encoding)
+    : { text: plain, encoding: undefined }
   const { rows, header, columns, brokenAt, notes } = tableOf(
-    plainText(decoded, file),
+    text,
     file,
-    withIds ? WITH_IDS : COLUMNS,
+    chosenColumns(flags.columns),
+    flags.keepIds === true,
   )
-  const isWindows = hasRawBytes(decoded)
-  if (isWindows) notes.push('the file is not UTF-8, and was read as Windows-1252')
   const problems: Problem[] = brokenAt === undefined ? [] : [[brokenAt, 'its quotes do not match']]
   const twice = columns.find((column, at) => column && columns.indexOf(column) < at)
-  if (twice)
-    return { people: [], notes, problems: [[header.line, `two columns give the ${twice}`]] }
+  if (twice) {
+    const message = `two columns give the ${twice}; choose one with --columns`
+    return { people: [], notes, problems: [[header.line, message]] }
+  }
   const isCanvas = header.cells.map(lettersOf).includes('sisloginid')
+  const isBrightspace = header.cells.map(lettersOf).includes('endoflineindicator')
+  const numberAt = columns.indexOf('student number')
   const people: Person[] = []
   let sum = 0
   for (const { line, cells } of rows.filter((row) => String(row.cells) !== String(header.cells))) {
     const cell = (column: Column): string => {
-      const text = cells[columns.indexOf(column)] ?? ''
-      return isCanvas && column === 'full name' ? text.replace(/^([^,]+), ([^,]+)$/, '$2 $1') : text
+      const own = cells[columns.indexOf(column)] ?? ''
+      if (isBrightspace) return own.replace(/^#/, '')
+      return isCanvas && column === 'full name' ? own.replace(/^([^,]+), ([^,]+)$/, '$2 $1') : own
     }
-    const isOfCanvas =
-      cell('full name') === 'Test Student' ||
-      (!IDENTIFYING.some(cell) && ['', 'Points Possible'].includes(cell('full name')))
-    const isRagged = cells.slice(columns.length).some(Boolean)
-    const person = isRagged ? 'it has more cells than the header' : personOf(line, cell, prefix)
+    const fullName = cell('full name') || `${cell('first name')} ${cell('last name')}`.trim()
+    const isOfPlatform =
+      (isCanvas && fullName === 'Test Student') ||
+      (!IDENTIFYING.some(cell) && (OF_PLATFORM.test(cells[0] ?? '') || (isCanvas && !fullName)))
+    const person = cells.slice(columns.length).some(Boolean)
+      ? 'it has more cells than the header'
+      : personOf(line, cell, flags.prefix ?? 's', cellName(numberAt, line))
     const number = Number(cell('login')) || Number(cell('student number')) || 0
     if (line < header.line) {
       // Sorting a sheet with its header puts people there.
       const isFull = columns.every((column, at) => !column || cells[at])
       if (typeof person !== 'string' && isFull) problems.push([line, 'it is above the header'])
-    } else if (isCanvas && isOfCanvas) notes.push(`line ${line} is skipped: Canvas has added it`)
+    } else if (isOfPlatform)
+      notes.push(`line ${line} is skipped: the learning platform has added it`)
     else if (typeof person === 'string') problems.push([line, person])
     else if (person.email === '' && isTotals(cells, number, people.length > 1 ? sum : 0)) {
       problems.push([line, 'it is a row of totals; delete it'])
-    } else if (isWindows && GARBLED.test(person.comment)) {
-      problems.push([line, `"${person.comment}" is garbled; save the file as CSV UTF-8`])
+    } else if (UNREADABLE.test(person.comment)) {
+      problems.push([line, `"${person.comment}" is garbled; export the list again, as CSV UTF-8`])
     } else {
       people.push(person)
       sum += number
@@ -267,5 +285,5 @@ export function readClassList(
   }
   if (people.length + problems.length === 0)
     problems.push([header.line, 'nobody is listed below it'])
-  return { people, notes, problems: [...problems, ...duplicates(people)] }
+  return { people, notes, encoding, problems: [...problems, ...duplicates(people, numberAt)] }
 }

@@ -20,6 +20,8 @@ export interface UserFlags extends ConfigFlags {
   readonly userPasswordFile?: string
   readonly keepIds?: boolean
   readonly prefix?: string
+  readonly columns?: string
+  readonly encoding?: string
   readonly invite?: boolean
   readonly link?: boolean
   readonly validFor?: string

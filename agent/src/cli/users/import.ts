@@ -1,7 +1,7 @@
 // cluster-os user import: the accounts of a class list, in one change.
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { withEntries } from '../../cluster/config/edit.ts'
-import { hasExpired, STUDENT_NUMBER, type User, uidFor } from '../../cluster/config/users.ts'
+import { hasExpired, type User, uidFor } from '../../cluster/config/users.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeLine } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -44,13 +44,46 @@ export function conflictOf(
   return `an account ${name} exists; if it is this person's: cluster-os user add ${name} --email ADDRESS`
 }
 
-function readPeople(
+/** A number that has lost its leading zeros, or that a member of the same groups has. */
+function numberConflict(
+  { name, number }: Person,
+  users: readonly User[],
+  others: readonly User[],
+): string | undefined {
+  const before = users.find((user) => user.name === name)?.student_number
+  if (number !== '' && before !== number && before?.replace(/^0+/, '') === number) {
+    return `the student number ${before} has become ${number}; export the list again, and keep that column as text`
+  }
+  const owner = others.find((user) => user.student_number === number)
+  return owner && `${owner.name}, who is not in the list, also has the student number ${number}`
+}
+
+/** A guess at the code page can be wrong, and only a person sees that. */
+async function showAsRead(
+  people: readonly Person[],
+  encoding: string,
+  flags: UserFlags,
+  context: CommandContext,
+): Promise<void> {
+  const names = people.map(({ comment }) => comment).filter((each) => /\P{ASCII}/u.test(each))
+  context.writeError(`the file is not Unicode, and was read as ${encoding}\n`)
+  if (names.length === 0) return
+  const hint =
+    'if a name is wrong, save the file as CSV UTF-8, or add --encoding windows-1250 or another'
+  context.writeError(`${names.map((each) => `  ${escapeLine(each)}\n`).join('')}${hint}\n`)
+  if (flags.check === true || flags.encoding !== undefined) return
+  const answer = await context.ask?.('Are these names right? [Y/n] ', false)
+  if (/^\s*n/i.test(answer ?? '')) throw new ClusterError('USAGE', 'nothing was changed', { hint })
+}
+
+async function readPeople(
   file: string,
   view: ConfigView,
   groups: readonly string[],
-  { prefix = 's', keepIds = false }: UserFlags,
+  flags: UserFlags,
   context: CommandContext,
-): readonly (Person & { readonly old?: OldIds })[] {
+): Promise<readonly (Person & { readonly old?: OldIds })[]> {
+  const { prefix = 's', keepIds = false } = flags
   const { users = [], gids = {} } = desiredOf(view)
   checkEntry({ name: prefix, uid: uidFor(prefix), groups })
   const text = readShortText(file, MAX_BYTES)
@@ -59,21 +92,29 @@ function readPeople(
       hint: 'save the list as CSV',
     })
   }
-  const { people, notes, problems } = readClassList(text, file, prefix, keepIds)
+  const { people, notes, problems, encoding } = readClassList(text, file, flags)
   for (const note of notes) context.writeError(`${escapeLine(note)}\n`)
   const taken = takenNames(users, groups)
   const oldGroups = keepIds ? new OldGroups(users, gids, people) : undefined
+  const listed = new Set(people.map(({ name }) => name))
+  const classmates = users.filter(
+    (user) => !listed.has(user.name) && user.groups.some((group) => groups.includes(group)),
+  )
   const conflicts: Problem[] = []
   const read = people.map((person) => {
     const old = oldGroups?.idsOf(
       person,
       users.find(({ name }) => name === person.name),
     )
-    const message = conflictOf(person, users, taken) ?? (typeof old === 'string' ? old : undefined)
+    const message =
+      conflictOf(person, users, taken) ??
+      numberConflict(person, users, classmates) ??
+      (typeof old === 'string' ? old : undefined)
     if (message !== undefined) conflicts.push([person.line, message])
     return typeof old === 'object' ? { ...person, old } : person
   })
   const all = [...problems, ...conflicts].toSorted(([a], [b]) => a - b)
+  if (all.length === 0 && encoding !== undefined) await showAsRead(people, encoding, flags, context)
   if (all.length === 0) return read
   for (const [line, message] of all)
     context.writeError(`${escapeLine(`${file}:${line}: ${message}`)}\n`)
@@ -105,25 +146,32 @@ interface Listing {
 }
 
 /** The entries that a class list leads to. */
-export function listedRows(
+export async function listedRows(
   { file, groups, uids, withNumbers = false }: Listing,
   view: ConfigView,
   flags: UserFlags,
   context: CommandContext,
-): Row[] {
+): Promise<Row[]> {
   const users = usersOf(view)
-  const rows = readPeople(file, view, groups, flags, context).map((person) => {
+  const rows = (await readPeople(file, view, groups, flags, context)).map((person) => {
     const { name, comment, email, number, old } = person
     const before = users.find((user) => user.name === name)
     const uid = before?.uid ?? old?.uid ?? uids.allocate(name)
     const listed = {
-      comment: before?.comment || comment,
+      comment: comment || before?.comment || '',
       email: before?.email ?? (email || undefined),
       groups: [
         ...new Set([...(before?.groups ?? []), ...(old?.group ? [old.group.name] : []), ...groups]),
       ],
       expires: lastDayOf(flags, before),
-      ...(withNumbers && STUDENT_NUMBER.test(number) && { student_number: number }),
+      ...(number !== '' && (withNumbers || before?.student_number) && { student_number: number }),
+    }
+    for (const [what, from, to] of [
+      ['name', before?.comment, listed.comment],
+      ['student number', before?.student_number, listed.student_number],
+    ]) {
+      if (!from || !to || from === to) continue
+      context.writeError(`${escapeLine(`${name}: the ${what} changes from ${from} to ${to}`)}\n`)
     }
     return { ...rowOf({ ...before, name, uid, ...listed }, before), old }
   })
@@ -145,7 +193,7 @@ export async function importUsers(
 ): Promise<number> {
   const groups = [flags.group, flags.groups].join(',').split(',').filter(Boolean)
   const uids = new Uids(view, flags, context)
-  const rows = listedRows({ file, groups, uids }, view, flags, context)
+  const rows = await listedRows({ file, groups, uids }, view, flags, context)
   const cells = rows.map(({ entry: { name, comment, email, groups, expires }, state, old }) =>
     [
       name,

@@ -35,7 +35,7 @@ const flagsOf = (names: string, ...actions: string[]) =>
 const OWN_FLAGS = Object.fromEntries([
   ...flagsOf('uid comment email shell sshKey askUserPassword userPasswordFile', 'add'),
   ...flagsOf('groups expires samePerson', 'add', 'import'),
-  ...flagsOf('group prefix noInvite keepIds', 'import'),
+  ...flagsOf('group prefix noInvite keepIds columns encoding', 'import'),
   ...flagsOf('link', 'add', 'invite'),
   ...flagsOf('validFor url out', 'add', 'import', 'invite'),
   ...flagsOf('force', 'add', 'import', 'invite', 'purge'),
