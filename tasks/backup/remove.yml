@@ -4,9 +4,13 @@
   become: true
   gather_facts: false
   tasks:
+    - name: Find the versions
+      stat: {path: /var/lib/cluster-os-backup/versions}
+      register: backup_versions
+
     - name: Delete the versions
-      shell: rm -rf "$(readlink /var/lib/cluster-os-backup/versions)"
-      args: {removes: /var/lib/cluster-os-backup/versions}
+      file: {path: "{{ backup_versions.stat.lnk_target }}", state: absent}
+      when: backup_versions.stat.islnk | default(false)
 
     - name: Remove the cache, the socket and the record of the last backup
       file: {path: "{{ item }}", state: absent}

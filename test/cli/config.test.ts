@@ -153,7 +153,7 @@ test('above 15 roles, the default services are named in the document and stay on
   const on = 'backup: {}, apps: {}, nbgrader: {}, nvidia: {}, netboot: {}'
   write('full.yml', `roles: {${on}}\n`)
   assert.match(await config('apply HOME/full.yml -C'), /^\+roles: \{users: \{\}, .*system: \{\}/m)
-  write('room.yml', `roles: {${on}, tools: {state: off}}\n`)
+  write('room.yml', `roles: {${on}, tools: {state: off}, monitoring: {state: off}}\n`)
   assert.match(await config('apply HOME/room.yml -C'), /^\+roles: \{backup/m)
 })
 

@@ -61,7 +61,8 @@ export async function command(
   else if (action === 'restore') await restore(word, flags, context)
   else if (action === 'purge') {
     const count = await ask<number>({ ask: 'purge', versions: true }, context)
-    if (count > 0) context.write(`deleted the versions of ${counted(count, 'home')}\n`)
+    const done = `deleted the versions of ${counted(count, 'home')}`
+    context.write(`${count > 0 ? done : 'the versions have no purged home'}\n`)
   } else {
     const request = action === 'now' ? { ask: 'backup', versions: flags.versions } : { ask: action }
     const done = await ask<string>(request, context)

@@ -28,7 +28,7 @@ def test_a_file_that_is_created_during_the_copy_is_kept(tmp_path):
 
 
 def test_a_complete_folder_gets_its_time_and_is_not_kept_in_memory(tmp_path):
-    source, writer = io.BytesIO(), Writer(False, 0)
+    source, writer = io.BytesIO(), Writer(False, 0, [])
     with tarfile.open(fileobj=source, mode="w") as archive:
         for name in ("a", "a/b", "a/c", "ab"):
             about = tarfile.TarInfo(name)

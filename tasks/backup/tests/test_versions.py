@@ -86,6 +86,7 @@ def test_a_purge_deletes_the_data_and_a_namesake_sees_none_of_it(room, can_rewri
 
 
 def test_the_versions_shrink_before_live_files_meet_the_reserve(room):
+    room.make()
     sh("echo draft >essay; head -c 8M /dev/urandom >data")
     room.make()
     sh("head -c 8M /dev/urandom >data; rm essay")

@@ -8,6 +8,7 @@ from urllib.parse import quote
 
 from course_requests import COURSE, CoursePage, courses_of
 from jupyterhub import orm
+from links import hub_urls
 from node import CACHE, ErrorPage, gate, report
 from overview import Page
 from rights import lock_of, remains_of
@@ -119,8 +120,8 @@ class ClassHandler(CoursePage):
             self.set_status(403)
             return await self.show_class(course, error=str(error))
         if action == "link":
-            url = f"https://{self.request.host}{self.hub.base_url}invite#{link['token']}"
-            return await self.show_class(course, link=link | {"url": url, "student": student})
+            urls = [f"{url}{self.hub.base_url}invite#{link['token']}" for url in hub_urls(self)]
+            return await self.show_class(course, link=link | {"urls": urls, "student": student})
         if user:
             await self.stop_notebooks(user)
         self.redirect(self.request.path)

@@ -20,6 +20,7 @@ from keys import KeysHandler
 from logins import ClusterAuthenticator
 from node import SETTINGS
 from patient_proxy import PatientProxy
+from restore_page import RestoreHandler
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 

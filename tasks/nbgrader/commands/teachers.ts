@@ -18,7 +18,7 @@ const refusal = (word: string, problem: string) =>
 
 /** As a line of a class list would name them. */
 function personNamed(word: string): Person {
-  const { people, problems } = readClassList(`Login\n${word}`, '--teachers', 's')
+  const { people, problems } = readClassList(`Login\n${word}`, '--teachers')
   if (people[0] !== undefined) return people[0]
   throw refusal(word, problems[0]?.[1] ?? 'it names nobody')
 }

@@ -95,12 +95,13 @@ test('--columns names a heading, chooses among two, or leaves a column out', () 
   assert.throws(() => read(text, { columns: 'shoe=Email' }), /cannot use "shoe=Email"/)
 })
 
+const listOf = (names: string): string =>
+  `Name;Email\n${names
+    .split(',')
+    .map((name, at) => `${name};u${at}@example.edu\n`)
+    .join('')}`
+
 test('a list in a code page gives the same names as in UTF-8, and --encoding decides', () => {
-  const listOf = (names: string): string =>
-    `Name;Email\n${names
-      .split(',')
-      .map((name, at) => `${name};u${at}@example.edu\n`)
-      .join('')}`
   for (const [encoding, names] of [
     ['cp1252', 'José Núñez,María García'],
     ['cp1252', 'Niccolò Così'],

@@ -81,10 +81,11 @@ test('the same command changes nothing, and with a longer list invites only the 
   assert.equal(JSON.stringify(left), JSON.stringify([OTHER_LESSON]))
 })
 
+const list = (rows: string) =>
+  writeFileSync(at('class.csv'), `Name,Email,ID number\n${rows}`, 'latin1')
+
 test('a corrected list corrects names and numbers, and says so; a damaged one is refused', async () => {
   const command = add(2, TEACHERS)
-  const list = (rows: string) =>
-    writeFileSync(at('class.csv'), `Name,Email,ID number\n${rows}`, 'latin1')
   await done(command)
   await active()
   list('Jürgen Müller,s.0@example.edu,001\nStudent 1,s.1@example.edu,000')

@@ -203,7 +203,6 @@ const refused = (flags: string) => failed(user(`add ann --link ${LINKS} ${flags}
 
 test('a refused change leaves no file of links, and keeps the one that it would replace', async () => {
   await done(`operator add unknown -o ${lab()} --force ${WITH} --new-password-file HOME/pw`)
-  const refused = (flags: string) => failed(user(`add ann --link ${LINKS} ${flags}`.trim()))
   assert.match((await refused('')).message, /is not applied/)
   writeFileSync(at('links.csv'), 'earlier links')
   assert.match((await refused('--force')).message, /is not applied/)

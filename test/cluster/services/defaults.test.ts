@@ -114,9 +114,10 @@ test('a flag of cluster init changes only the settings that it stands for', () =
   assert.deepEqual(changed.toSorted(), Object.keys(LIVE.vars).toSorted())
 })
 
+const backup = (document: string, services: string[]) =>
+  withServices(parseDesired(document, 'cluster.yml'), services).roles.get('backup')?.isOff
+
 test('a cluster with /shared keeps versions, whatever its age, unless they are switched off', () => {
-  const backup = (document: string, services: string[]) =>
-    withServices(parseDesired(document, 'cluster.yml'), services).roles.get('backup')?.isOff
   assert.equal(backup('', ['users', 'shared']), false)
   assert.equal(backup('roles: {shared: {}}', []), false)
   assert.equal(backup('roles: {backup: {state: off}}', ['shared']), true)

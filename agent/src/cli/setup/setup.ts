@@ -86,9 +86,9 @@ function withImplied(flags: SetupFlags, saved: string | undefined): SetupFlags {
       : 'live'
   const method = flags.method ?? (flags.hosts === undefined ? ofStick : 'ssh')
   const strays: Record<string, readonly (keyof SetupFlags)[]> = {
-    ssh: [...STICK_FLAGS, 'until'],
-    stick: ['hosts', 'until'],
-    live: ['hosts', 'node', 'address'],
+    ssh: [...STICK_FLAGS, 'until', 'keep', 'keepWith'],
+    stick: ['hosts', 'until', 'keep', 'keepWith'],
+    live: ['hosts', 'address'],
   }
   const stray = strays[method ?? '']?.find((name) => flags[name] !== undefined)
   if (stray)

@@ -35,11 +35,12 @@ function likeliest(bytes: Buffer): string {
   return best?.encoding ?? USUAL
 }
 
+// Rows that were pasted from another list may be UTF-8.
+const isUtf8 = (line: string): boolean => !hasRawBytes(line) && PASTED.test(line)
+
 /** `decoded`: as `decodeText` gives it, with bytes that are not UTF-8. */
 export function inCodePage(decoded: string, given?: string): { text: string; encoding: string } {
   const lines = decoded.split('\n')
-  // Rows that were pasted from another list may be UTF-8.
-  const isUtf8 = (line: string): boolean => !hasRawBytes(line) && PASTED.test(line)
   const encoding = given ?? likeliest(encodeText(lines.filter((line) => !isUtf8(line)).join('\n')))
   try {
     const read = lines.map((line) => (isUtf8(line) ? line : decodeAs(encodeText(line), encoding)))

@@ -5,7 +5,6 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from datetime import date
 
 from cluster_os.live import is_live
 from cluster_os.progress import size_text
@@ -185,13 +184,12 @@ class Keeper:
         return made
 
     def wanted(self, sizes: plan.Sizes, at: float) -> list[Version]:
-        """Each day starts with a lean version. That is also the first to be done on a new node."""
+        """The lean one first, so a new node soon has the small files."""
         budget = self.budget()
         lean = plan.scope_for(sizes, min(budget, self.store.disk(self.place).minimum))
         scope = plan.scope_for(sizes, budget)
-        days = [date.fromtimestamp(each.at) for each in self.store.versions if each.is_lean]
-        first = [] if scope == lean or date.fromtimestamp(at) in days else [lean]
-        return [Version("", at, each, each == lean) for each in [*first, scope]]
+        scopes = [lean] if scope == lean else [lean, scope]
+        return [Version("", at, each, each == lean) for each in scopes]
 
     @contextmanager
     def _removing(self) -> Iterator[None]:
