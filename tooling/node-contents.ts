@@ -12,7 +12,7 @@ export const SERVICE_PACKAGES: readonly string[] = [...new Set(Object.values(byS
 const SYSTEM_PACKAGES = words('libpam-systemd logrotate e2fsprogs dosfstools fdisk zstd openssl')
 
 /** For settings that are off by default. */
-const OPTIONAL_PACKAGES = words('libpam-slurm-adopt restic ethtool dnsmasq-base')
+const OPTIONAL_PACKAGES = words('libpam-slurm-adopt ethtool dnsmasq-base')
 
 export const NODE_PACKAGES = [
   ...CORE_PACKAGES,
