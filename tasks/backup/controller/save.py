@@ -18,7 +18,6 @@ from .skipped import Skipped
 from .store import store
 
 DAYS = {"daily": 1, "weekly": 7, "monthly": 31, "yearly": 366}
-VANISHED = ("no such file or directory", "not a directory")
 DISCONNECTED = ("transport endpoint is not connected", "software caused connection abort")
 
 
@@ -72,10 +71,6 @@ def forget_leftovers(repository: Repository, earlier: list[Backup], keep: dict[s
 
 
 def back_up(view: View, target: Target, repository: Repository, say: Say) -> str:
-    def skip(path: str, reason: str) -> None:
-        if reason not in VANISHED:
-            skipped.add(path, reason)
-
     artifacts, keep = read_text(STATE / "artifact-folder"), keep_of(view.vars)
     was_interrupted = UNFINISHED.exists()
     shutil.rmtree(STAGING, ignore_errors=True)
@@ -92,7 +87,7 @@ def back_up(view: View, target: Target, repository: Repository, say: Say) -> str
         say("copying the files")
         more = [str(STAGING), artifacts, f"--exclude={artifacts}/*.*"]
         skipped = Skipped(lambda path, reason: is_users_file(paths, path, reason))
-        summary = store(repository, earlier, folders, more, skip, say)
+        summary = store(repository, earlier, folders, more, skipped.add_unless_vanished, say)
     except TargetFull:
         # Removes what this try has left, and what is past its time. That needs no free space.
         UNFINISHED.unlink(missing_ok=True)

@@ -14,6 +14,7 @@ from .settings import SKIPPED, Target
 MAX_NAMED = 20
 # restic can report a file twice. Beyond so many files, it may then count twice.
 MAX_SEEN = 100_000
+VANISHED = ("no such file or directory", "not a directory")
 
 
 class Skipped:
@@ -26,6 +27,10 @@ class Skipped:
         self._is_harmless = is_harmless
         self._seen: set[int] = set()
         self.count = 0
+
+    def add_unless_vanished(self, path: str, reason: str) -> None:
+        if reason not in VANISHED:
+            self.add(path, reason)
 
     def add(self, path: str, reason: str) -> None:
         if hash(path) in self._seen:

@@ -1,7 +1,7 @@
 """What the pages of teachers and students share. The node's gate decides what each may do."""
 
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import urlencode
 
 from links import hub_urls
 from node import ErrorPage, gate, node_file
@@ -68,9 +68,6 @@ class CoursePage(Page):
         self.set_header("Content-Security-Policy", INERT)
         self.set_header("Cache-Control", "no-store")
         self.finish(html)
-
-    def lab_link(self, path: str) -> str:
-        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(path)}"
 
     def handout_link(self, handout: dict[str, str]) -> str:
         query = {key: handout[key] for key in ("repo", "branch")}

@@ -12,9 +12,9 @@ from tornado import web
 AT_START = json.loads(Path("/secret/settings.json").read_text())
 # The gate takes 96 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
 COUNTS = {"job": 24, "report": 16, "disk": 2, "keys": 4, "login": 16, "teacher": 6, "student": 8}
+COUNTS["restore"] = 4
 # Handing in never waits for other students' pages, as its time counts.
 SLOTS = {kind: asyncio.Semaphore(count) for kind, count in (COUNTS | {"hand-in": 16}).items()}
-SLOTS["restore"] = asyncio.Semaphore(4)
 MAX_ANSWER = 2**23
 
 
@@ -51,15 +51,12 @@ class ErrorPage(web.HTTPError):
 def slot_of(request: dict[str, Any]) -> asyncio.Semaphore:
     if request.get("report") == "disk":
         return SLOTS["disk"]
-    if request["ask"] == "restore":
-        return SLOTS["restore"]
     if request["ask"] == "student":
         return SLOTS[
             "hand-in" if request["student"]["action"] in ("submit", "hand-in") else "student"
         ]
-    return SLOTS[
-        next((key for key in ("job", "report", "keys", "teacher") if key in request), "login")
-    ]
+    kinds = ("job", "report", "keys", "teacher", "restore")
+    return SLOTS[next((key for key in kinds if key in request), "login")]
 
 
 async def gate(**request: object) -> Any:

@@ -3,6 +3,7 @@
 import asyncio
 import time
 from typing import Any
+from urllib.parse import quote
 
 from jupyterhub.handlers import BaseHandler
 from node import CACHE, SETTINGS, ErrorPage, gate, report
@@ -15,6 +16,9 @@ JOB = r"\d{1,10}(?:[_+]\d{1,10})?"
 
 
 class Page(BaseHandler):
+    def lab_link(self, path: str) -> str:
+        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(path)}"
+
     async def show(self, template: str, **values: object) -> None:
         self.set_header("Cache-Control", "no-store")
         self.finish(await self.render_template(template, of_job=of_job, now=time.time(), **values))

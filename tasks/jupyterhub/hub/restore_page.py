@@ -4,7 +4,7 @@ import re
 from datetime import datetime
 from pathlib import PurePosixPath
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import urlencode
 
 from course_requests import sentence
 from node import ErrorPage, gate
@@ -51,9 +51,9 @@ class RestoreHandler(Page):
     def link(self, path: object, at: str, **more: str) -> str:
         return f"{self.hub.base_url}restore?{urlencode({'path': str(path), 'at': at, **more})}"
 
-    def lab_link(self, path: str, tops: list[str]) -> str:
+    def link_to_restored(self, path: str, tops: list[str]) -> str:
         shown = str(place_of(PurePosixPath(path), tops)[1]).removeprefix("." * (path == tops[0]))
-        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(shown)}"
+        return self.lab_link(shown)
 
     @web.authenticated
     async def get(self) -> None:
@@ -69,7 +69,7 @@ class RestoreHandler(Page):
             page=page,
             chosen=next((e for e in page.get("entries", []) if e["name"] == chosen), None),
             link=self.link,
-            lab_link=self.lab_link,
+            lab_link=self.link_to_restored,
             in_words=in_words,
             copy_name=lambda entry: copy_name(
                 PurePosixPath(entry["name"]),

@@ -43,7 +43,9 @@ class Keeper:
         self.pruning = threading.Lock()
         # The folder of the `backup` hook; empty while this node cannot read it.
         self.place: Values = {}
-        self.disk_gib = self._share = 0
+        self.disk_gib = 0
+        # The share, and the roles with a hook, at the last survey.
+        self._surveyed: object = None
         self.failure, self.failures, self.failed_at = "", 0, 0.0
         self.is_running = False
         # On the monotonic clock. A node that has just become the holder waits, as after a boot the
@@ -81,7 +83,7 @@ class Keeper:
             self._holder_since = now
         try:
             with self._lock:
-                if now >= self._survey_at or self._share != share_of(self._current().vars):
+                if now >= self._survey_at or self._surveyed != self._survey_inputs():
                     self.survey()
                 if self.store.since and self.store.held > self.budget():
                     self.shrink(0)
@@ -104,21 +106,25 @@ class Keeper:
         if not self.is_holder:
             raise Interrupted("another node makes the versions")
 
+    def _survey_inputs(self) -> tuple[int, list[str]]:
+        view = self._current()
+        return share_of(view.vars), parts.roles_of(view)
+
     def survey(self) -> None:
         """Without a role that provides a folder, there is nothing to keep."""
         view, self._survey_at = self._current(), time.monotonic() + IDLE_S
         if self.store.since != Store.stored_since():
             self.store.load()
-        self._share = share_of(view.vars)
-        if self.store.since and not self._share:
+        self._surveyed = share, _ = self._survey_inputs()
+        if self.store.since and not share:
             self.store.remove()
         try:
-            found = parts.folders_of(view) if self._share else []
+            found = parts.folders_of(view) if share else []
         except Failure:
             return
         self.place = next(iter(found), {})
         self.disk_gib = (self.store.disk(self.place).total >> 30) + 1 if found else 0
-        self._survey_at += SURVEY_S * bool(found)
+        self._survey_at += SURVEY_S
         self._on_change()
 
     def is_due(self) -> bool:
@@ -200,7 +206,7 @@ class Keeper:
             self._on_change()
 
     def tidy(self) -> None:
-        """Pruning reads the whole repository, so it waits until a day's last hour has expired."""
+        """Pruning reads the whole repository, so it waits until a daily version has expired."""
         store, self._tidy_at = self.store, time.monotonic() + HOUR_S
         store.repair()
         old = plan.expired(store.versions, time.time(), self.is_holder)

@@ -16,7 +16,7 @@ from cluster_os.system import Failure, link, read_json, write_file
 from cluster_os.view import Values
 
 from ..restic import TAG, Backup, Repository
-from ..save import VANISHED, is_users_file
+from ..save import is_users_file
 from ..settings import STATE, Say
 from ..skipped import Skipped
 from ..store import copy
@@ -124,11 +124,6 @@ class Store:
     def add(self, place: Values, new: Version, say: Say) -> None:
         """restic reads a file again if its inode or times differ from those in the parent, and each
         copy of the files has its own."""
-
-        def skip(path: str, reason: str) -> None:
-            if reason not in VANISHED:
-                skipped.add(path, reason)
-
         top, source = place["path"], place.get("source") or place["path"]
         skipped = Skipped(lambda path, reason: is_users_file([top], path, reason))
         new = replace(new, source=f"{source} {os.stat(source).st_ino}")
@@ -138,7 +133,7 @@ class Store:
             earlier = [each for each in self.versions if each.at < new.at] or self.versions
             same = [each for each in earlier if each.source == new.source]
             words += [f"--parent={(same or earlier)[-1].id}", *["--ignore-inode"] * (not same)]
-        summary = copy(self._yielding, words, {top: source}, skip, say)
+        summary = copy(self._yielding, words, {top: source}, skipped.add_unless_vanished, say)
         if skipped.fault:
             raise Failure(f"cannot read {skipped.fault}")
         self.versions += [replace(new, id=summary["snapshot_id"][:8], unreadable=skipped.count)]
