@@ -57,12 +57,16 @@ class CoursePage(Page):
             raise ErrorPage(sentence(str(error))) from error
 
     async def outcome(self, course: str, action: str, **fields: str) -> dict[str, Any]:
-        """For the top of a page: `done` with the answer, or `error`."""
+        """For the top of a page: `done` with the answer, `error`, or `asked` with a question."""
         try:
-            return {"done": await self.do(course, action, **fields)}
+            answer = await self.do(course, action, **fields, **self.fields("confirmed"))
         except RuntimeError as error:
             self.set_status(400)
             return {"error": sentence(str(error))}
+        if not (isinstance(answer, dict) and "question" in answer):
+            return {"done": answer}
+        again = fields | {"course": course, "confirmed": answer["confirmed"]}
+        return {"asked": {"lines": answer["question"], "action": action, "fields": again}}
 
     def show_inert(self, html: str) -> None:
         self.set_header("Content-Security-Policy", INERT)

@@ -1,5 +1,6 @@
 """For programs that the hub's gate runs as a user: one JSON request, and one answer."""
 
+import hashlib
 import json
 import os
 import sys
@@ -11,11 +12,28 @@ from .system import Failure
 Request = dict[str, str]
 
 
+class Question(Exception):
+    """The page shows `lines`, and repeats the request with `confirmed` if the user agrees."""
+
+    def __init__(self, lines: list[str]) -> None:
+        super().__init__("; ".join(lines))
+        self.lines = lines
+        self.token = hashlib.sha256(json.dumps(lines).encode()).hexdigest()
+
+
+def confirm(request: Request, lines: list[str]) -> None:
+    """Call it before a change, with its consequences. It asks again if they have changed since."""
+    if lines and request.get("confirmed") != (question := Question(lines)).token:
+        raise question
+
+
 def serve(actions: Mapping[str, Callable[[Request], object]]) -> None:
     os.umask(0o002)
     request = json.load(sys.stdin)
     try:
         reply = {"answer": actions[request["action"]](request)}
+    except Question as question:
+        reply = {"answer": {"question": question.lines, "confirmed": question.token}}
     except (Failure, OSError) as error:
         reply = {"refused": str(error)}
     print(json.dumps(reply))
