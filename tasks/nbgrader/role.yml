@@ -16,6 +16,7 @@ commands:
       add NAME LIST: add the course with a class list; run it again for latecomers
     options:
       --teachers <names>: login names or addresses, a,b; an unknown one gets an account
+      --seats <count>: how many seats the teachers can give to students, used ones included (5 for a new course)
       --environment <file>: the course's software, as for env add
       --hours <hours>: a weekly lesson, such as "Tue 10:00-12:00"; may be repeated; none removes all
       --nodes <group>: the group of nodes that is kept for the lessons (all)

@@ -103,7 +103,14 @@ export { refuseWrongSettings } from './role-settings/check.ts'
 export { activeDesired } from './role-settings/load.ts'
 export { counted } from './selftest/check.ts'
 export { type Person, readClassList } from './users/class-list.ts'
-export { checkEntry, type Entry, lineOf, type UserFlags, usersOf } from './users/entries.ts'
+export {
+  checkEntry,
+  type Entry,
+  lastDayOf,
+  lineOf,
+  type UserFlags,
+  usersOf,
+} from './users/entries.ts'
 export { conflictOf, inState, listedRows, type Row, rowOf, takenNames } from './users/import.ts'
 export { applyWithInvitations } from './users/invitations.ts'
 export { keysIn } from './users/key-file.ts'

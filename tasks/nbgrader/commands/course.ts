@@ -20,11 +20,13 @@ import {
   withServicesNamed,
 } from '../../../agent/src/cli/service-api.ts'
 import { type Edit, gradingEdit, hoursEdit } from './course-settings.ts'
+import { seatRows, seatsLine } from './seats.ts'
 import { teacherRows } from './teachers.ts'
 import { usage } from './usage.ts'
 
 interface CourseFlags extends UserFlags {
   readonly teachers?: string
+  readonly seats?: string
   readonly environment?: string
   readonly hours?: readonly string[]
   readonly nodes?: string
@@ -88,6 +90,7 @@ async function addCourse(
   const students = listed.filter(
     (row) => !teachers.some(({ entry }) => entry.name === row.entry.name),
   )
+  const seats = seatRows(name, { students, teachers, uids }, view, flags)
   const edits: [string, Edit][] = [
     ['hours', hoursEdit(name, flags, view)],
     ['grading', gradingEdit(view)],
@@ -104,6 +107,7 @@ async function addCourse(
     ['students', summaryOf(students)],
     ...expiryLines(students),
     ['teachers', summaryOf(teachers)],
+    ['seats', seatsLine(seats)],
     ...edits.map(([label, { about }]) => [label, about]),
   ]
   context.write(`${table(lines.map((cells) => cells.map((each) => escapeLine(each))))}\n`)
@@ -118,6 +122,7 @@ async function addCourse(
     })
   }
   const rows = [...students, ...teachers]
-  const change = { invited: inState(rows, 'new'), others: inState(rows, 'changed'), uids, complete }
+  const others = [...inState([...rows, ...seats], 'changed'), ...inState(seats, 'new')]
+  const change = { invited: inState(rows, 'new'), others, uids, complete }
   return applyWithInvitations(change, view, flags, context)
 }

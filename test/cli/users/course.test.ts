@@ -81,6 +81,25 @@ test('the same command changes nothing, and with a longer list invites only the 
   assert.equal(JSON.stringify(left), JSON.stringify([OTHER_LESSON]))
 })
 
+test('a new course has five seats, and the command adds more but never changes one', async () => {
+  const seats = async () => (await active()).users.filter(({ seat }) => seat === 'physics')
+  assert.match(await done(add(1, `${TEACHERS} --expires 2099-06-30`)), /^seats +5 .* 5 of them/m)
+  const [first, ...rest] = await seats()
+  assert.partialDeepStrictEqual(first, { name: 'physics-01', groups: [], expires: '2099-06-30' })
+  assert.deepEqual([first?.invitation, rest.length, invited().length], [undefined, 4, 2])
+  assert.match((await failed(add(1, '--seats 4'))).message, /already has 5 seats/)
+  await done(own('user remove physics-01'))
+  await active()
+  await done(own('user add physics-02 --shell /bin/bash'))
+  assert.match(await done(add(1, '')), /already active/)
+  await done(add(1, '--seats 5'))
+  const now = (await seats()).toSorted((a, b) => a.name.localeCompare(b.name))
+  assert.deepEqual(
+    [now.slice(0, 4), now[4]?.name, now[4]?.expires],
+    [rest, 'physics-06', '2099-06-30'],
+  )
+})
+
 const list = (rows: string) =>
   writeFileSync(at('class.csv'), `Name,Email,ID number\n${rows}`, 'latin1')
 
@@ -114,6 +133,7 @@ test('a mistake in any part changes nothing', async () => {
     [add(3, '--teachers root'), /system account/],
     [add(3, '--teachers s.1@other.example'), /s\.1 is taken/],
     [add(3, '--teachers emmy@other.example'), /belongs to noether/],
+    [add(3, `${TEACHERS} --seats 1.5`), /not a number/],
     [add(3, `${TEACHERS} --hours sometimes`), /hours/],
     [add(3, `${TEACHERS} --environment HOME/gone.yml`), /not a file/],
   ] as const) {

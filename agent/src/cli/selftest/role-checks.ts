@@ -66,6 +66,6 @@ function outcomeOf({ code, signal, stdout, stderr }: ProgramEnd): Outcome {
 
 /** The first whose account works, and a student only if there is nobody else. */
 function testUser(users: readonly User[] = []): string | undefined {
-  const active = users.filter((user) => !hasExpired(user, nowS()))
+  const active = users.filter((user) => !hasExpired(user, nowS()) && user.seat === undefined)
   return (active.find(({ invitation }) => invitation === undefined) ?? active[0])?.name
 }

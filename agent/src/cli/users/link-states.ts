@@ -28,7 +28,7 @@ function reportsOn(
 const hasBit = (field: bigint | undefined, at: number): boolean =>
   (((field ?? 0n) >> BigInt(at)) & 1n) === 1n
 
-/** By name, for the users who have an invitation, or a teacher's link in place of their password. */
+/** By name, for the users who have an invitation, a used seat, or a teacher's link. */
 export function linkStates(
   users: readonly User[],
   members: readonly MemberView[],
@@ -50,8 +50,9 @@ export function linkStates(
   }
   const states = new Map(invited.map((user, at) => [user.name, stateOf(user, at)]))
   const names = sorted.map(({ name }) => name)
-  for (const [unused, expired] of reportsOn(names, 'resets', members)) {
+  for (const [unused, expired, set] of reportsOn(names, 'resets', members)) {
     for (const [at, name] of names.entries()) {
+      if (hasBit(set, at) && sorted[at]?.seat) states.set(name, 'used')
       if (hasBit(unused, at)) states.set(name, 'unused')
       if (hasBit(expired, at)) states.set(name, 'expired')
     }

@@ -182,14 +182,14 @@ async function list(
     link: links.get(user.name),
   }))
   const hasDays = users.some(({ expires }) => expires)
-  const rows = shown.map(({ name, uid, groups, keys, hasPassword, link, expires, comment }) => [
+  const rows = shown.map(({ name, uid, groups, keys, hasPassword, link, expires, ...more }) => [
     name,
     String(uid),
     groups.join(',') || '-',
     String(keys.length),
     link ? PASSWORD_BY_LINK[link] : hasPassword ? 'yes' : 'no',
     ...(hasDays ? [expires ?? '-'] : []),
-    comment,
+    more.comment || (more.seat ? `seat of ${more.seat}` : ''),
   ])
   const head = [
     'NAME',
@@ -229,6 +229,7 @@ function entryOf(name: string, before: User | undefined, uids: Uids, flags: User
     comment: flags.comment ?? before?.comment,
     email: flags.email?.toLowerCase() ?? before?.email,
     student_number: before?.student_number,
+    seat: before?.seat,
     expires: lastDayOf(flags, before),
     shell: flags.shell ?? before?.shell,
     groups: flags.groups?.split(',').filter(Boolean) ?? before?.groups,

@@ -28,6 +28,8 @@ export interface User {
   readonly password?: string
   readonly email?: string
   readonly student_number?: string
+  /** The course whose teachers may give this account to a student. */
+  readonly seat?: string
   /** The last day of the account, in UTC. */
   readonly expires?: string
   /** `1:UNTIL:DIGEST`: seconds since 1970, and the first half of the SHA-256 of the link's token. */
@@ -96,6 +98,7 @@ function readUser({ key, value }: MappingEntry): User {
     password: readSealed,
     email: matching(EMAIL, 'an e-mail address'),
     student_number: matching(STUDENT_NUMBER, 'up to 64 letters and digits, in quotes'),
+    seat: readName,
     expires: readDay,
     invitation: matching(/^1:\d{1,11}:[0-9a-f]{32}$/, 'as cluster-os user invite writes it'),
   })
