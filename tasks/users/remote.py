@@ -14,7 +14,8 @@ for name, source in request["modules"]:
 
 os.umask(0o022)
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
-sync, users, settings = sys.modules["controller.sync"], request["users"], request["settings"]
+sync, settings = sys.modules["controller.sync"], request["settings"]
+users = sys.modules["cluster_os.class_changes"].with_class_changes(request["users"])
 if sys.argv[1] == "predict":
     changes, clashes = sync.predict(users, settings)
     sys.stdout.writelines(f"{line}\n" for line in changes)

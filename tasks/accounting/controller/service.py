@@ -5,6 +5,7 @@ import json
 from pathlib import Path
 
 from cluster_os import wire
+from cluster_os.class_changes import TEAM_GIDS, with_class_changes
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, read_json, run
 from cluster_os.view import Values, View
@@ -61,7 +62,11 @@ class Accounting(Controller):
             self.leader.check()
 
     def apply(self, view: View, settings: Values, users: list[Values]) -> None:
-        groups = {user["name"]: [group["name"] for group in user["groups"]] for user in users}
+        # A team's account would be a way around the course's limits.
+        groups = {
+            user["name"]: [each["name"] for each in user["groups"] if each["gid"] not in TEAM_GIDS]
+            for user in with_class_changes(users)
+        }
         plan = make_plan({**settings, "users": groups})
         if self.leader:
             self.leader.sync(plan)

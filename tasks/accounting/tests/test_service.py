@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from cluster_os.class_changes import TEAM_GIDS
 from cluster_os.view import Node, Values, View
 
 from ..controller import connection, leader, service, slurmdbd
@@ -29,7 +30,8 @@ SERVER = Node("b", "node2", "10.0.0.2", values={"serves": True})
 
 
 def view_of(*names: str, other: Node = SERVER) -> View:
-    users = [{"name": name, "groups": [{"name": "class", "gid": 1}]} for name in names]
+    groups = [{"name": "class", "gid": 1}, {"name": "class.team", "gid": TEAM_GIDS[0]}]
+    users = [{"name": name, "uid": 2000, "groups": groups} for name in names]
     return View(ME, {"a": ME, "b": other}, users=users)
 
 

@@ -2,6 +2,7 @@
 
 import json
 
+from cluster_os.class_changes import with_class_changes
 from cluster_os.system import read_json, write_file
 from cluster_os.view import View
 
@@ -25,7 +26,7 @@ def current(view: View) -> Object:
     group = configured.pop("group")
     users = [
         {"name": user["name"], "uid": user["uid"], "expires": user.get("expires") or ""}
-        for user in view.users
+        for user in with_class_changes(view.users)
         if any(each["name"] == group for each in user["groups"])
     ]
     # Load balancers would take that node's ports.

@@ -19,6 +19,7 @@ class Question(Exception):
         super().__init__("; ".join(lines))
         self.lines = lines
         self.token = hashlib.sha256(json.dumps(lines).encode()).hexdigest()
+        self.answer = {"question": lines, "confirmed": self.token}
 
 
 def confirm(request: Request, lines: list[str]) -> None:
@@ -33,7 +34,7 @@ def serve(actions: Mapping[str, Callable[[Request], object]]) -> None:
     try:
         reply = {"answer": actions[request["action"]](request)}
     except Question as question:
-        reply = {"answer": {"question": question.lines, "confirmed": question.token}}
+        reply = {"answer": question.answer}
     except (Failure, OSError) as error:
         reply = {"refused": str(error)}
     print(json.dumps(reply))

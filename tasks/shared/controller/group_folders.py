@@ -1,5 +1,5 @@
 """Each group's folders: `common` for all its members, and `handouts` that only its teachers write.
-A course also has `teachers`, which only they open.
+A course also has `teachers`, which only they open, and a team has only `common`.
 
 They lie in a folder that only root can write, so no link of a user leads root elsewhere.
 """
@@ -10,6 +10,7 @@ import stat
 import time
 from pathlib import Path
 
+from cluster_os.class_changes import TEAM_GIDS
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import log, write_file
 from cluster_os.view import Values
@@ -34,8 +35,9 @@ def trust_repositories(view: View) -> None:
     courses = sorted(name for name in view.groups if name + TEACHERS in view.groups)
     lines = [f"  directory = {GROUPS / name}/handouts/*\n" for name in courses]
     write_file(HANDOUTS, "".join(["[safe]\n", *lines]), 0o644)
-    # Not in a course, where a student's repository could run a program as the teacher.
-    projects = sorted(e for e in view.groups if e not in courses and not e.endswith(TEACHERS))
+    # Not in a course or its teams, where a student's repository could run a program as the teacher.
+    others = [name for name, gid in view.groups.items() if gid not in TEAM_GIDS]
+    projects = sorted(e for e in others if e not in courses and not e.endswith(TEACHERS))
     lines = [f"  directory = {GROUPS / name}/common/*\n" for name in projects]
     write_file(PROJECTS, "".join(["[include]\n  path = /etc/gitconfig\n[safe]\n", *lines]), 0o644)
 
@@ -95,7 +97,8 @@ def make(view: View, source: str) -> None:
                 course_common.protect(GROUPS / name / "common", members, teachers)
             else:
                 make_folder(GROUPS / name / "common", members, 0o2770)
-            make_folder(GROUPS / name / "handouts", teachers, 0o2775)
+            if members not in TEAM_GIDS:
+                make_folder(GROUPS / name / "handouts", teachers, 0o2775)
             if teachers and claim(GROUPS / name / "teachers", 0o2770):
                 make_folder(GROUPS / name / "teachers", teachers, 0o2770)
         except OSError as error:

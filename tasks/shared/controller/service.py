@@ -2,6 +2,7 @@
 
 import time
 
+from cluster_os.class_changes import with_class_changes
 from cluster_os.controller import Controller
 from cluster_os.system import Failure, Waiting, log
 from cluster_os.view import Values
@@ -45,7 +46,7 @@ class Shared(Controller):
         if NAME == "shared":
             self.submissions.follow(cluster)
         if cluster.users is not None:
-            write_users(cluster.users)
+            write_users(with_class_changes(cluster.users))
         elif "users" not in read_settings():
             raise Waiting("waiting for the list of users")
         # Copies and mounts follow a change without any event.

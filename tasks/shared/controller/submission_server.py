@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import IO
 
 from cluster_os import hand_in, submissions, wire
+from cluster_os.class_changes import with_class_changes
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import Failure, fsync
 from cluster_os.view import Values, View
@@ -128,7 +129,7 @@ class SubmissionServer:
             wire.Server(lambda: view, self.answer).listen_here(submissions.SOCKET, 0o666)
 
     def members(self, group: str) -> dict[int, Values]:
-        users = (self.view and self.view.users) or []
+        users = with_class_changes((self.view and self.view.users) or [])
         return {e["uid"]: e for e in users if any(own["name"] == group for own in e["groups"])}
 
     def answer(self, connection: wire.Connection, request: Values) -> object:
@@ -145,7 +146,10 @@ class SubmissionServer:
             return True
         if request.get("ask") == "class":
             return {
-                each["name"]: {key: each.get(key) or "" for key in ("email", "student_number")}
+                each["name"]: {
+                    "email": each.get("email") or each.get("typed_email", ""),
+                    "student_number": each.get("student_number") or "",
+                }
                 for each in students.values()
             }
         if uid not in students:

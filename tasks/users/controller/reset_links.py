@@ -32,7 +32,11 @@ class Link(NamedTuple):
 def new_link() -> tuple[str, str]:
     """The token, and what to store."""
     token = secrets.token_hex(16)
-    return token, f"$link$1${int(time.time()) + VALID_S}${digest(token)}"
+    return token, stored_link(int(time.time()) + VALID_S, digest(token))
+
+
+def stored_link(until_s: int, token_digest: str) -> str:
+    return f"$link$1${until_s}${token_digest}"
 
 
 def is_recent(token: str) -> bool:
@@ -59,11 +63,12 @@ def state_of(account: Account, record: Record | None) -> str:
 
 
 def resets_report(accounts: list[Account], records: Mapping[str, Record]) -> str:
-    """For `user list`: the version, a digest of all names, and the bits of unused and expired links."""
+    """For `user list`: the version, a digest of all names, and the bits of unused and
+    expired links, and of passwords that users have set."""
     ordered = sorted(accounts, key=lambda each: each.name)
-    bits = {"unused": 0, "expired": 0}
+    bits = {"unused": 0, "expired": 0, "set": 0}
     for at, each in enumerate(ordered):
-        if link_in(record := records.get(each.key)):
+        if record := records.get(each.key):
             bits[state_of(each, record)] |= 1 << at
     names = digest(" ".join(each.name for each in ordered))
-    return f"1:{names}:{bits['unused']:x}:{bits['expired']:x}"
+    return ":".join(["1", names, *(f"{each:x}" for each in bits.values())])

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os import wire
+from cluster_os.class_changes import with_class_changes
 from cluster_os.controller import Controller, wake
 from cluster_os.logins import CURRENT
 from cluster_os.system import Failure, log, read_json, write_file
@@ -16,6 +17,7 @@ from cluster_os.view import Node, Values, View, known_fields
 
 from . import access, host_trust, machine, resets, sync, ways_in
 from .accounts import Account, digest, links_report
+from .class_desk import ClassDesk
 from .credentials import hash_of, ssh_key_of
 from .reset_links import VALID_S, is_recent, link_in, new_link, resets_report, state_of
 from .reset_work import ResetWork
@@ -31,16 +33,19 @@ PEER_S = 5
 WARN_AFTER_S = 45
 # So long, whoever resets waits for the report.
 REPORT_S = 30
-PUBLIC_FIELDS = ("name", "uid", "groups", "email", "expires")
+PUBLIC_FIELDS = ("name", "uid", "groups", "email", "expires", "seat", "typed_email")
 
 
-def follow(users: list[Values]) -> list[str]:
-    """Applies the list, and returns the failures."""
+def follow(configured: list[Values], desk: ClassDesk) -> list[str]:
+    """Applies the list with the teachers' changes, and returns the failures."""
     settings = read_json(SETTINGS)
     if settings is None:
         raise Failure("the playbook has not written the settings on this node")
+    users = with_class_changes(configured, changes := desk.changes(configured))
     failures, clashes = sync.apply(users, settings, lambda what: log(what[:300]))
-    write_file(APPLIED, json.dumps({"version": 1, "users": users, "clashes": clashes}) + "\n")
+    applied = {"version": 1, "users": users, "clashes": clashes, "configured": configured}
+    write_file(APPLIED, json.dumps(applied) + "\n")
+    desk.publish(changes)
     return failures
 
 
@@ -58,6 +63,7 @@ class Logins(Controller):
         self.invitations: set[str] = set()
         self.ledger = resets.Ledger(machine.STATE / "resets-v1.json")
         self.work = ResetWork(self.ledger, self.store, self.lock, self.here, lambda: self.view)
+        self.desk = ClassDesk(self.store, self.lock, self.spread)
         self.published = ""
         self.listener = wire.PeerListener(self.listen)
         # Pairs of digests that an exchange has not made equal: the configurations differ.
@@ -66,13 +72,14 @@ class Logins(Controller):
 
     def reconcile(self, view: View) -> None:
         self.view = view
-        failures = [] if view.users is None or view.paused else follow(view.users)
+        failures = [] if view.users is None or view.paused else follow(view.users, self.desk)
         applied = read_json(APPLIED)
         if applied is None:
             return
         with self.lock:
             self.accounts = [Account(**known_fields(Account, each)) for each in applied["users"]]
             self.users, self.clashes = applied["users"], applied["clashes"]
+            self.desk.users = applied.get("configured", self.users)
             self.invitations |= {each.invitation[-32:] for each in self.accounts}
         self.listener.ensure(view, needs_secret=False)
         host_trust.trust(list(view.nodes.values()))
@@ -120,6 +127,7 @@ class Logins(Controller):
     def current(self) -> Values:
         records = self.store.records
         keys = [key for each in self.accounts for key in (each.key, resets.key_of(each))]
+        keys += self.desk.classes().keys()
         return {key: records[key] for key in keys if key in records}
 
     def digest(self) -> str:
@@ -178,6 +186,8 @@ class Logins(Controller):
                 return {e.name: state_of(e, self.store.records.get(e.key)) for e in self.accounts}
             if request["ask"] == "reset":
                 return self.reset(request["user"])
+            if request["ask"] == "class":
+                return self.desk.answer(request)
             if request["ask"] == "delete-key":
                 return self.delete_key(request["user"])
         raise Failure("the request is not understood")

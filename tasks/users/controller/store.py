@@ -12,6 +12,8 @@ from cluster_os.view import Values
 
 VERSION = 1
 HASH = re.compile(r"\$[A-Za-z0-9$./=,]{20,400}")
+# In place of a hash, before the JSON of a seat, a team or a removal: decision 0052.
+CLASS_RECORD = "$class$1$"
 SSH_KEY = re.compile(r"(sk-)?(ssh|ecdsa)-[a-z0-9@.-]{1,60} [A-Za-z0-9+/=]{1,4096}")
 # So long, applying an earlier configuration again brings its users' passwords back.
 KEEP_UNUSED_S = 30 * 86400
@@ -45,7 +47,8 @@ class Store:
         for key, each in others.items():
             match each:
                 case [int(time_ms), str(hashed), str(ssh_key)]:
-                    if HASH.fullmatch(hashed) and (not ssh_key or SSH_KEY.fullmatch(ssh_key)):
+                    is_known = HASH.fullmatch(hashed) or hashed.startswith(CLASS_RECORD)
+                    if is_known and (not ssh_key or SSH_KEY.fullmatch(ssh_key)):
                         record = Record(time_ms, hashed, ssh_key)
                         records[key] = max(record, records.get(key, record))
         self._save(records)

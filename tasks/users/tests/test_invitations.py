@@ -95,8 +95,8 @@ def test_a_teachers_link_works_on_another_node_until_it_expires(logins, monkeypa
     token, stored = new_link()
     logins.store.merge({ann.key: [1, stored, ""]})
     assert logins.invited(token) == ann
-    assert resets_report([ann], logins.store.records).endswith(":1:0")
+    assert resets_report([ann], logins.store.records).endswith(":1:0:0")
     monkeypatch.setattr("time.time", lambda: 2**33)
-    assert resets_report([ann], logins.store.records).endswith(":0:1")
+    assert resets_report([ann], logins.store.records).endswith(":0:1:0")
     with pytest.raises(Failure, match="expired"):
         logins.invited(token)
