@@ -18,7 +18,7 @@ UNSAVED = Path("/run/cluster-os-jupyterhub/unsaved.json")
 
 def read_settings() -> Values:
     """With the users."""
-    users = read_json(USERS) or {"users": {}, "emails": {}}
+    users = read_json(USERS) or {"users": {}}
     return {**users, **json.loads(SETTINGS.read_text())}
 
 
@@ -39,7 +39,6 @@ def write_accounts(users: list[Values], homes: str) -> None:
     passwd += [f"{name}:x:{uid}:{uid}::{homes}/{name}:/bin/bash" for name, uid in uids.items()]
     groups = [("root", 0), ("hub", 60900), *uids.items(), *gids.items()]
     last_days = {user["name"]: user.get("expires", "9999-12-31") for user in users}
-    emails = {user["name"]: user.get("email", "") for user in users}
     teachers = {user["name"]: own for user in users if (own := courses_taught(user))}
     write_file(ACCOUNTS / "teachers-v1.json", json.dumps(teachers), 0o644)
     students = {user["name"]: own for user in users if (own := courses_taken(user, gids))}
@@ -51,4 +50,4 @@ def write_accounts(users: list[Values], homes: str) -> None:
     resets = {user["name"]: user["reset"] for user in users if user.get("reset")}
     write_file(ACCOUNTS / "resets-v1.json", json.dumps(resets), 0o644)
     write_file(LAST_DAYS, json.dumps(last_days) + "\n", 0o644)
-    write_file(USERS, json.dumps({"users": uids, "emails": emails}))
+    write_file(USERS, json.dumps({"users": uids}))

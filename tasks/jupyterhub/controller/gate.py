@@ -14,7 +14,7 @@ import time
 from typing import Any
 
 from cluster_os import wire
-from cluster_os.logins import reset_of
+from cluster_os.logins import current_users, reset_of
 from cluster_os.system import Failure, Refusal, Waiting, run, write_file
 
 from . import (
@@ -27,7 +27,8 @@ from . import (
     gate_restore,
 )
 from .accounts import UNSAVED
-from .gate_users import Account, account_of, as_user, ask_users, groups_of, last_day_of, settings
+from .gate_owners import owner_of, site_user
+from .gate_users import Account, account_of, as_user, ask_users, groups_of, last_day_of
 
 HUB_UID = 60900
 MAX_REQUEST = 2**18
@@ -74,13 +75,9 @@ def answer(request: dict[str, Any]) -> object:
     if request["ask"] == "redeem":
         return ask_users("set", request, "token", "password", "ssh_key")
     if request["ask"] == "owner":
-        # Two accounts with one address are a mistake, and open neither.
-        (owner,) = (
-            k
-            for k, email in settings()["emails"].items()
-            if email.lower() == request["email"] != ""
-        )
-        return owner
+        return owner_of(request["email"], current_users() or [])
+    if request["ask"] == "site-user":
+        return site_user(request["identity"], current_users() or [])
     if request["ask"] == "report":
         return gate_reports.report(request["report"], request["user"])
     is_cleanup = request["ask"] in ("cancel", "query")
@@ -117,6 +114,8 @@ def answer(request: dict[str, Any]) -> object:
             return gate_course.for_teacher(account, request["teacher"])
         case "student":
             return gate_course.for_student(account, request["student"])
+        case "class":
+            return gate_class.change(account, request["class"])
         case "teach":
             return gate_class.act(request)
         case "account":

@@ -16,6 +16,9 @@ from .gate_users import Account, account_of, ask_users, groups_of, settings
 # Each is an ordinary group on a node that lacks its program, and gives root on another.
 ROOT_GROUPS = {"sudo", "wheel", "admin", "docker", "lxd", "incus-admin", "libvirt"}
 DEVICE_GROUPS = {"users", "audio", "video", "render", "dialout", "plugdev"}
+LOGGED_FIELDS = ("action", "course", "student", "students", "team")
+SEAT_FIELDS = ("name", "email", "number", "is_claim", "uid", "at", "digest")
+CLASS_FIELDS = (*LOGGED_FIELDS, *SEAT_FIELDS, "confirmed")
 
 
 def groups_by_name(account: Account) -> dict[str, int]:
@@ -66,6 +69,28 @@ def new_link(student: str, is_hub_admin: bool) -> Any:
     return ask_users("reset", {"user": student}, "user")
 
 
+def log(outcome: str, **values: str) -> None:
+    syslog.openlog("cluster-os-class", facility=syslog.LOG_AUTHPRIV)
+    words = " ".join(f"{key}={value[:200]!a}" for key, value in values.items())
+    # The unit discards lower levels.
+    syslog.syslog(syslog.LOG_WARNING, f"{outcome}: {words}")
+
+
+def change(teacher: Account, request: dict[str, str]) -> Any:
+    """Passes a request about seats, teams or a removal on to the role users."""
+    outcome = "refused"
+    try:
+        students(teacher, request["course"])
+        answer = ask_users("class", request, *(key for key in CLASS_FIELDS if key in request))
+        outcome = "" if isinstance(answer, dict) else "allowed"
+        return answer
+    finally:
+        # A description, an offer and a question change nothing.
+        if outcome:
+            named = {key: str(request[key]) for key in LOGGED_FIELDS if key in request}
+            log(outcome, teacher=teacher.pw_name, **named)
+
+
 def act(request: dict[str, Any]) -> object:
     """Makes a link, or permits the hub to stop the student's notebooks. Refusals are logged too."""
     action, teacher, course, student = (
@@ -79,8 +104,4 @@ def act(request: dict[str, Any]) -> object:
         outcome = "allowed"
         return answer
     finally:
-        syslog.openlog("cluster-os-class", facility=syslog.LOG_AUTHPRIV)
-        # The unit discards lower levels.
-        syslog.syslog(
-            syslog.LOG_WARNING, f"{outcome}: {action=!a} {teacher=!a} {course=!a} {student=!a}"
-        )
+        log(outcome, action=action, teacher=teacher, course=course, student=student)

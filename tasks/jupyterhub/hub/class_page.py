@@ -1,12 +1,14 @@
 """The page "Class", for a course's teachers. The node's gate decides what each may see and do."""
 
 import asyncio
+import secrets
 from contextlib import suppress
 from datetime import UTC
 from typing import Any
 from urllib.parse import quote
 
-from course_requests import COURSE, CoursePage, courses_of
+import seats
+from course_requests import COURSE, CoursePage, courses_of, sentence
 from jupyterhub import orm
 from links import hub_urls
 from node import CACHE, ErrorPage, gate, report
@@ -17,6 +19,15 @@ from tornado.ioloop import IOLoop
 
 # With the fields of each.
 MATERIAL = {"publish": ["folder"], "create": ["name", "folder"]}
+PERSON = ["name", "email", "number"]
+PEOPLE = {
+    "correct": ["student", *PERSON],
+    "remove": ["student"],
+    "bring-back": ["student"],
+    "join": ["team"],
+    "leave": ["team", "student"],
+    "close": ["team"],
+}
 
 
 class FirstClassHandler(Page):
@@ -30,6 +41,15 @@ class FirstClassHandler(Page):
 class ClassHandler(CoursePage):
     async def ask(self, ask: str, course: str, **request: object) -> Any:
         return await gate(ask=ask, user=self.current_user.name, course=course, **request)
+
+    async def do(self, course: str, action: str, **fields: str) -> Any:
+        if action not in PEOPLE:
+            return await super().do(course, action, **fields)
+        self.check_member(course)
+        return await self.seats(course).change(action, **fields)
+
+    def seats(self, course: str) -> seats.Seats:
+        return seats.Seats(self.db, course, self.current_user.name)
 
     def activity(self, login: str) -> dict[str, object]:
         if (user := orm.User.find(self.db, login)) is None:
@@ -46,6 +66,8 @@ class ClassHandler(CoursePage):
 
     async def show_class(self, course: str, **values: object) -> None:
         try:
+            # First, as it may give out a seat that an earlier hub has decided.
+            people = await self.seats(course).describe()
             students = await self.ask("roster", course)
         except RuntimeError as error:
             is_own = course in courses_of(self.current_user)
@@ -61,6 +83,8 @@ class ClassHandler(CoursePage):
         found = dict(zip(wanted, await asyncio.gather(*wanted.values()), strict=True))
         use = {each["name"]: each for each in found["usage"].get("value", {}).get("users", [])}
         rows = [e | self.activity(e["login"]) | {"use": use.get(e["login"])} for e in students]
+        values["join_urls"] = [f"{url}{self.hub.base_url}join" for url in hub_urls(self)]
+        values |= {"people": people, "code": seats.code_of(self.db, course)}
         await self.show("class.html", course=course, rows=rows, **found, **values)
 
     async def stop_notebooks(self, user: Any) -> None:
@@ -98,6 +122,38 @@ class ClassHandler(CoursePage):
         else:
             await self.show_class(course, **outcome)
 
+    async def change_people(self, course: str, action: str) -> None:
+        fields = self.fields(*PEOPLE[action])
+        if action == "join":
+            fields["students"] = " ".join(self.get_body_arguments("students"))
+        outcome = await self.outcome(course, action, **fields)
+        CACHE.forget(("work", course))
+        typed = fields | {"action": action} if "error" in outcome else None
+        await self.show_class(course, typed=typed, **outcome)
+
+    async def add_student(self, course: str) -> None:
+        self.check_member(course)
+        person, token = self.fields(*PERSON), secrets.token_hex(16)
+        try:
+            login = await self.seats(course).take(person, token)
+        except RuntimeError as error:
+            self.set_status(400)
+            typed = person | {"action": "add"}
+            return await self.show_class(course, error=sentence(str(error)), typed=typed)
+        CACHE.forget(("work", course))
+        await self.show_link(course, login, {"token": token, "days": seats.LINK_DAYS})
+
+    async def show_link(self, course: str, student: str, link: dict[str, Any]) -> None:
+        urls = [f"{url}{self.hub.base_url}invite#{link['token']}" for url in hub_urls(self)]
+        await self.show_class(course, link=link | {"urls": urls, "student": student})
+
+    def change_code(self, course: str, action: str) -> None:
+        self.check_member(course)
+        seats.end_code(self.db, course)
+        if action == "new-code":
+            seats.new_code(self.db, course, self.current_user.name)
+        self.redirect(f"{self.request.path}#seats")
+
     @web.authenticated
     async def get(self, course: str) -> None:
         await self.show_class(course)
@@ -107,6 +163,12 @@ class ClassHandler(CoursePage):
         action, student = (self.get_body_argument(key, "")[:64] for key in ("action", "student"))
         if action in MATERIAL:
             return await self.change_material(course, action)
+        if action in PEOPLE:
+            return await self.change_people(course, action)
+        if action == "add":
+            return await self.add_student(course)
+        if action in ("new-code", "end-code"):
+            return self.change_code(course, action)
         if action not in ("link", "stop"):
             raise ErrorPage("There is no such action.")
         user = self.find_user(student)
@@ -120,8 +182,7 @@ class ClassHandler(CoursePage):
             self.set_status(403)
             return await self.show_class(course, error=str(error))
         if action == "link":
-            urls = [f"{url}{self.hub.base_url}invite#{link['token']}" for url in hub_urls(self)]
-            return await self.show_class(course, link=link | {"urls": urls, "student": student})
+            return await self.show_link(course, student, link)
         if user:
             await self.stop_notebooks(user)
         self.redirect(self.request.path)

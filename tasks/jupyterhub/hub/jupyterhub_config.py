@@ -10,6 +10,7 @@ import entrance
 import overview
 import rights
 import saved_replies
+import seat_page
 import student_page
 from certificate import CertificateHandler, has_retired_authority, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
@@ -58,7 +59,7 @@ if SETTINGS.get("domain_url"):
 default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/keys", KeysHandler)]
 default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
-default_handlers += [("/restore", RestoreHandler)]
+default_handlers += [("/restore", RestoreHandler), ("/join", seat_page.JoinHandler)]
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
 c.JupyterHub.template_paths = ["/config/templates"]
 c.JupyterHub.template_vars["group_note"] = rights.group_note

@@ -102,7 +102,7 @@ class SiteAuthenticator(ClusterAuthenticator, GenericOAuthenticator):
         except ValueError as error:
             raise ErrorPage(str(error), 403) from error
         try:
-            name = await gate(ask="owner", email=value) if "@" in value else value
+            name = await gate(ask="site-user", identity=value)
             await gate(ask="account", user=name)
         except RuntimeError as error:
             raise ErrorPage(f"The cluster has no account for {value or 'you'}.", 403) from error
