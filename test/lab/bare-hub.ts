@@ -13,8 +13,24 @@ accounts.write_accounts(users, "/home")
 hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Small"}], "limits": {}}
 accounts.SETTINGS.write_text(json.dumps({"roles": [], "hub": hub}))
 pathlib.Path("/secret/settings.json").write_text(json.dumps(hub))`
+/** In place of the role's controller, which passes each change of the accounts on to the hub. */
+const FOLLOWER = `import time
+from cluster_os.logins import current_users
+from controller import accounts
+while True:
+    accounts.write_accounts(current_users(), "/home")
+    time.sleep(0.5)`
+/** In place of keeper.py. The database is on the node's disk, so it is always saved. */
+const KEEPER = `import pathlib, socket
+pathlib.Path("/state/keeper.socket").unlink(missing_ok=True)
+server = socket.create_server("/state/keeper.socket", family=socket.AF_UNIX)
+while True:
+    with server.accept()[0] as client:
+        client.send(b"saved")`
 
-/** For the users that the node has now. Gives the hub's address. `flags`: for the hub. */
+export const START_KEEPER = `systemd-run --unit hub-keeper --uid hub python3 -c ${quoteWord(KEEPER)}`
+
+/** Gives the hub's address. `flags`: for the hub. */
 export async function startBareHub(node: TestNode, flags = ''): Promise<string> {
   const files = await packedFor(['jupyterhub'])
   await copyPacked(
@@ -26,7 +42,7 @@ export async function startBareHub(node: TestNode, flags = ''): Promise<string> 
     prefix=$(unsquashfs -cat $packed bin/jupyterhub | sed -n '1s,^#!\\(.*\\)/bin/.*,\\1,p')
     mkdir -p $prefix /secret /gate /state /run/cluster-os-environments /etc/slurm/features.d
     unsquashfs -quiet -no-progress -force -dest $prefix $packed
-    cd ${ROLE}; python3 -Bc ${quoteWord(FILES)}
+    cd ${ROLE}; PYTHONPATH=../lib python3 -Bc ${quoteWord(FILES)}
     ln -s ${ROLE}/hub /config
     ln -s /var/lib/cluster-os-jupyterhub/accounts /etc/accounts
     cp -r notebook /usr/local/lib/cluster-os-notebook
@@ -42,6 +58,9 @@ export async function startBareHub(node: TestNode, flags = ''): Promise<string> 
     sed 's,^ListenStream=.*,ListenStream=/gate/socket,' templates/*gate.socket.j2 >$unit.socket
     sed 's,{{ jupyterhub_tool }},${ROLE},' templates/*gate@.service.j2 >$unit@.service
     systemctl start hub-gate.socket
+    systemd-run --unit hub-accounts --same-dir -E PYTHONPATH=../lib \\
+      python3 -Bc ${quoteWord(FOLLOWER)}
+    ${START_KEEPER}
     systemd-run --unit hub --uid hub --working-directory /state -E PATH=$prefix/bin:/usr/bin \\
       -E PYTHONPATH=/config $prefix/bin/jupyterhub -f /config/jupyterhub_config.py \\
       --JupyterHub.hub_connect_url=http://127.0.0.1:8081 ${flags}`)

@@ -233,7 +233,7 @@ export function assignmentTests(test: Suite, lab: ServicesLab): void {
     await put(lab.node, Buffer.from(ENVIRONMENT), '/root/physics.yml')
     const hours = `${await lab.node.read('date -d 3days +%a')} 10:00-12:00`
     const parts = `--teachers ada@example.edu --environment /root/physics.yml --hours '${hours}'`
-    await lab.operator.operated(`course add physics /root/class.csv ${parts}`)
+    await lab.operator.operated(`course add physics /root/class.csv --seats 0 ${parts}`)
     assert.match(await lab.node.read(`curl -sk ${lab.hubUrl}/hub/login`), /Room 12/)
     assert.equal(await lab.node.read(HUB_POD), pod)
   })

@@ -20,6 +20,7 @@ import { ownSoftwareTests } from '../acceptance/own-software.ts'
 import { fullMemoryTests, privacyTests } from '../acceptance/privacy.ts'
 import { projectTests } from '../acceptance/projects.ts'
 import { restorePageTests } from '../acceptance/restore-page.ts'
+import { seatTests } from '../acceptance/seats.ts'
 import { certificateTests } from '../address/certificates.ts'
 import { assertNothingPending } from '../costs.ts'
 import { addReleaseDisk } from './disk.ts'
@@ -48,6 +49,7 @@ notebookTests(test, lab)
 classroomTests(test, lab)
 deletingTests(test, lab)
 assignmentTests(test, lab)
+seatTests(test, lab)
 ownAccountTests(test, lab)
 hubProxyTests(test, lab)
 certificateTests(test, lab)
