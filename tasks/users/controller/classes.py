@@ -119,25 +119,29 @@ class Classes:
     def changes(self) -> dict[str, Values]:
         """For `with_class_changes`."""
         found: dict[str, Values] = defaultdict(lambda: {"joins": [], "leaves": [], "fields": {}})
+        # Also without their course, so that a locked seat stays locked.
+        for seat in filter(self.holder_of, self.users):
+            found[str(seat["uid"])]["fields"] = self._fields_of(seat)
         for course in self.courses:
             for user in self.students(course):
-                uid, is_removed = str(user["uid"]), self.is_removed(course, user)
-                if is_removed:
-                    found[uid]["leaves"].append(course)
-                if user.get("seat") == course and self.holder_of(user):
-                    found[uid]["joins"].append({"name": course, "gid": self.gids[course]})
-                    found[uid]["fields"] = self._fields_of(user, is_removed)
+                if self.is_removed(course, user):
+                    found[str(user["uid"])]["leaves"].append(course)
+                elif self.holder_of(user):
+                    found[str(user["uid"])]["joins"].append(
+                        {"name": course, "gid": self.gids[course]}
+                    )
             teachers = self.teachers(course)
             for name, students in self.teams(course).items():
                 for user in [*teachers, *students]:
                     found[str(user["uid"])]["joins"].append(team_group(course, name))
         return dict(found)
 
-    def _fields_of(self, seat: User, is_removed: bool) -> dict[str, str]:
+    def _fields_of(self, seat: User) -> dict[str, str]:
         """Not `email`, which decides a login through the site's provider."""
         person = self.person_of(seat)
         fields = {"comment": person["name"], "typed_email": person["email"]}
         fields["student_number"] = person["number"]
         # An account that the operator has put into other groups is no longer the teacher's alone.
-        is_locked = is_removed and all(each["name"] == seat["seat"] for each in seat["groups"])
+        has_others = any(each["name"] != seat["seat"] for each in seat["groups"])
+        is_locked = self.is_removed(seat["seat"], seat) and not has_others
         return fields | ({"expires": LOCKED} if is_locked else {})

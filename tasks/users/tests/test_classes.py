@@ -183,6 +183,13 @@ def test_a_removal_takes_the_course_and_its_teams_locks_a_seat_and_can_be_undone
     assert node.accounts() == before
 
 
+def test_a_removed_seat_stays_locked_when_its_course_has_ended(node):
+    node.seat(LATE)
+    node.agree("remove", student="physics-01")
+    node.users = USERS[3:]
+    assert not account_of(node.accounts()["physics-01"]).is_active
+
+
 def test_a_closed_team_has_nobody_and_its_files_go_to_others_only_after_a_question(node):
     node.ask("join", team="a", students="lise otto")
     node.agree("leave", team="a", student="otto")
