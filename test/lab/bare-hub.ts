@@ -11,7 +11,8 @@ from controller import accounts
 users = json.load(open("/var/lib/cluster-os-logins/accounts.json"))["users"]
 accounts.write_accounts(users, "/home")
 hub = {"admins": [], "max_hours": 24, "has_slurm": True, "sizes": [{"name": "Small"}], "limits": {}}
-accounts.SETTINGS.write_text(json.dumps({"roles": [], "hub": hub}))
+roles = ["shared"] if pathlib.Path("/shared/groups").exists() else []
+accounts.SETTINGS.write_text(json.dumps({"roles": roles, "hub": hub}))
 pathlib.Path("/secret/settings.json").write_text(json.dumps(hub))`
 /** In place of the role's controller, which passes each change of the accounts on to the hub. */
 const FOLLOWER = `import time
@@ -41,13 +42,13 @@ export async function startBareHub(node: TestNode, flags = ''): Promise<string> 
     packed=${PACKED}/role.jupyter.env
     prefix=$(unsquashfs -cat $packed bin/jupyterhub | sed -n '1s,^#!\\(.*\\)/bin/.*,\\1,p')
     mkdir -p $prefix /secret /gate /state /run/cluster-os-environments /etc/slurm/features.d
-    unsquashfs -quiet -no-progress -force -dest $prefix $packed
+    test -d $prefix/bin || unsquashfs -quiet -no-progress -force -dest $prefix $packed
     cd ${ROLE}; PYTHONPATH=../lib python3 -Bc ${quoteWord(FILES)}
     ln -s ${ROLE}/hub /config
     ln -s /var/lib/cluster-os-jupyterhub/accounts /etc/accounts
     cp -r notebook /usr/local/lib/cluster-os-notebook
     chmod 755 /usr/local/lib/cluster-os-notebook/start
-    echo {} >/run/cluster-os-environments/roles.json
+    roles=/run/cluster-os-environments/roles.json; test -e $roles || echo {} >$roles
     echo jupyter >/etc/slurm/features.d/jupyterhub
     for name in cookie selftest; do $prefix/bin/openssl rand -hex 32 | tr -d '\\n' >/secret/$name; done
     $prefix/bin/openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=hub -keyout - >/secret/tls.pem

@@ -26,8 +26,8 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cluster-os certificate acme https://acme.example.edu/directory --email it@example.edu':
     'as certificate acme',
   'make verify': 'runs these tests; CI runs it',
-  'https://NAME/hub/user-redirect/git-pull?repo=/shared/groups/physics/handouts/week1&branch=main&urlpath=lab/tree/week1':
-    'needs a browser; lab/acceptance/lesson.ts opens such a link',
+  'https://NAME/hub/courses/physics/handouts/week1':
+    'needs a browser; lab/course/handouts.ts opens such a link',
 }
 
 const pages = PAGES.map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }))

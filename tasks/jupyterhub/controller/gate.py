@@ -25,6 +25,7 @@ from . import (
     gate_lessons,
     gate_reports,
     gate_restore,
+    gate_saved_work,
 )
 from .accounts import UNSAVED
 from .gate_owners import owner_of, site_user
@@ -110,6 +111,8 @@ def answer(request: dict[str, Any]) -> object:
             return gate_restore.ask(account, request["restore"])
         case "roster":
             return gate_class.roster(account, request["course"])
+        case "teacher" if request["teacher"]["action"] == "look":
+            return gate_saved_work.look(account, request["teacher"])
         case "teacher":
             return gate_course.for_teacher(account, request["teacher"])
         case "student":

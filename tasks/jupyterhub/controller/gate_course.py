@@ -61,7 +61,7 @@ def start_run(teacher: Account, request: dict[str, str]) -> None:
 
 def for_teacher(teacher: Account, request: dict[str, str]) -> Any:
     students(teacher, request["course"])
-    if request["action"] in ("work", "overview", "publish"):
+    if request["action"].partition("-")[0] in ("work", "overview", "publish", "handout"):
         return ask(teacher, FILES, request)
     if request["action"] == "assignments" and not NBGRADER.exists():
         return None
@@ -107,7 +107,7 @@ def for_student(student: Account, request: dict[str, str]) -> Any:
         raise Refusal("You are not a member of that course.")
     if request["action"] == "overview":
         return course_page(student, request)
-    if request["action"] == "hand-in":
+    if request["action"] in ("hand-in", "open"):
         return ask(student, FILES, request)
     if request["action"] in ("fetch", "submit", "feedback"):
         return ask(student, [of_nbgrader("student-page")], request)

@@ -19,6 +19,7 @@ from tornado.ioloop import IOLoop
 
 # With the fields of each.
 MATERIAL = {"publish": ["folder"], "create": ["name", "folder"]}
+MATERIAL |= {f"handout-{each}": ["name"] for each in ("update", "delete", "undelete")}
 PERSON = ["name", "email", "number"]
 PEOPLE = {
     "correct": ["student", *PERSON],

@@ -1,7 +1,7 @@
 """What the pages of teachers and students share. The node's gate decides what each may do."""
 
 from typing import Any
-from urllib.parse import urlencode
+from urllib.parse import quote
 
 from links import hub_urls
 from node import ErrorPage, gate, node_file
@@ -73,11 +73,8 @@ class CoursePage(Page):
         self.set_header("Cache-Control", "no-store")
         self.finish(html)
 
-    def handout_link(self, handout: dict[str, str]) -> str:
-        query = {key: handout[key] for key in ("repo", "branch")}
-        query["urlpath"] = f"lab/tree/{handout['name']}"
-        page = f"{self.hub.base_url}user-redirect/git-pull"
-        return f"{page}?{urlencode(query, safe='/')}"
+    def handout_link(self, course: str, name: str) -> str:
+        return f"{self.hub.base_url}courses/{course}/handouts/{quote(name)}"
 
     async def show(self, template: str, **values: object) -> None:
         values["hub_url"] = hub_urls(self)[0]

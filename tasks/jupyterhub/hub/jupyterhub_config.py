@@ -7,9 +7,11 @@ import assignment_pages
 import browsers
 import class_page
 import entrance
+import handout_pages
 import overview
 import rights
 import saved_replies
+import saved_work_page
 import seat_page
 import student_page
 from certificate import CertificateHandler, has_retired_authority, is_issued_by_cluster
@@ -60,6 +62,8 @@ default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/ke
 default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
 default_handlers += [("/restore", RestoreHandler), ("/join", seat_page.JoinHandler)]
+default_handlers += [*handout_pages.HANDLERS, *saved_work_page.HANDLERS]
+c.JupyterHub.user_redirect_hook = handout_pages.from_git_pull
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
 c.JupyterHub.template_paths = ["/config/templates"]
 c.JupyterHub.template_vars["group_note"] = rights.group_note

@@ -1,5 +1,7 @@
-"""Plain messages for a wrong handout link, in place of nbgitpuller's traceback."""
+"""Repairs nbgitpuller, which serves links to repositories that are no course's handouts."""
 
+import os
+import subprocess
 from typing import Any
 
 UNREADABLE = (
@@ -30,3 +32,16 @@ def explain_wrong_links() -> None:
         await original(handler, data)
 
     SyncHandler.emit = emit
+
+
+def allow_any_file_name() -> None:
+    """nbgitpuller does not unquote Git's names, and so fails on a name that is not ASCII."""
+    from nbgitpuller.pull import GitPuller
+
+    def find_upstream_changed(puller: Any, kind: str) -> list[str]:
+        words = ["git", "diff", "-z", "--name-only", f"--diff-filter={kind}"]
+        range_ = f"..origin/{puller.branch_name}"
+        output = subprocess.check_output([*words, range_], cwd=puller.repo_dir)
+        return os.fsdecode(output).split("\0")[:-1]
+
+    GitPuller.find_upstream_changed = find_upstream_changed

@@ -8,7 +8,7 @@ from typing import Any
 
 import psutil
 from cluster_deleting import serve_trash
-from cluster_handouts import explain_wrong_links
+from cluster_handouts import allow_any_file_name, explain_wrong_links
 from cluster_kernels import set_defaults
 from cluster_ports import restrict_proxy
 from tornado.ioloop import PeriodicCallback
@@ -52,6 +52,7 @@ def _load_jupyter_server_extension(server: Any) -> None:
         restrict_proxy()
     if find_spec("nbgitpuller"):
         explain_wrong_links()
+        allow_any_file_name()
     # Not for a Jupyter that the user starts from here.
     if limit_s := 60 * float(os.environ.pop("CLUSTER_OS_IDLE_MINUTES", 0)):
         watch = IdleWatch(server, limit_s)

@@ -5,11 +5,13 @@ import json
 import os
 import sys
 from collections.abc import Callable, Mapping
+from pathlib import Path
 
 from .system import Failure
 
 # The fields of a form.
 Request = dict[str, str]
+Actions = dict[str, Callable[[Request], object]]
 
 
 class Question(Exception):
@@ -26,6 +28,12 @@ def confirm(request: Request, lines: list[str]) -> None:
     """Call it before a change, with its consequences. It asks again if they have changed since."""
     if lines and request.get("confirmed") != (question := Question(lines)).token:
         raise question
+
+
+def in_home(typed: str) -> Path:
+    """The path of a form's field. It starts at the home, with or without `~/`."""
+    text = typed.strip()
+    return Path.home() / (text[1:].lstrip("/") if text.partition("/")[0] == "~" else text)
 
 
 def serve(actions: Mapping[str, Callable[[Request], object]]) -> None:

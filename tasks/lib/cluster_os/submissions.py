@@ -6,6 +6,7 @@ NAME+TIME. The time is in that name, so it survives a restore from the backup.
 
 import os
 import pwd
+import secrets
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -13,7 +14,7 @@ from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path, PurePosixPath
 
-from . import hand_in, wire, work_times
+from . import gradable, hand_in, wire, work_times
 from .hand_in import MAX_BYTES, MAX_DEPTH, MAX_ENTRIES, TOO_MANY, Work, is_plain, printable
 from .system import Failure, read_json
 from .times import shown
@@ -24,6 +25,8 @@ RECEIPT = ".receipt-v1.json"
 STAMP = "%Y-%m-%d %H:%M:%S.%f UTC"
 # nbgrader adds it, and finds the student's feedback by it.
 SECRET = "submission_secret.txt"
+# In an assignment's folder: fetched feedback, and the files that collecting writes.
+OF_NBGRADER = ("feedback", "timestamp.txt", SECRET)
 MAX_NAME_BYTES = 128
 OWNER = 0
 
@@ -177,20 +180,60 @@ def submit(course: str, name: str, files: dict[str, bytes]) -> Submission:
     return submission_at(folder / stored)
 
 
-def submit_path(course: str, source: Path) -> tuple[Submission, list[str]]:
-    """Hands in a folder under its name, or a file under its name without the ending."""
+def outbound_of(course: str) -> Path:
+    """nbgrader's folder of the released assignments."""
+    return hand_in.GROUPS / course / "handouts/.nbgrader" / course / "outbound"
+
+
+def repetition(course: str, name: str, files: dict[str, bytes]) -> list[str]:
+    """A warning if the last submission has the same files: the changes may not be saved."""
+    own = folder_for(course, pwd.getpwuid(os.getuid()), is_own=True)
+    for last in submissions_in(own, name)[-1:]:
+        is_same = last.sizes.keys() - {SECRET} == files.keys()
+        if is_same and all(gradable.has_content(last.path / k, v) for k, v in files.items()):
+            return [
+                f"Nothing has changed since you handed in on {shown(last.at)}. "
+                "If you have worked on it since, save it."
+            ]
+    return []
+
+
+def submit_path(
+    course: str,
+    source: Path,
+    is_strict: bool = True,
+    is_ignored: Callable[[Path], bool] = lambda _: False,
+    review: Callable[[list[str]], None] = lambda _: None,
+) -> tuple[Submission, list[str]]:
+    """Hands in a folder under its name, or a file under its name without the ending.
+
+    Every way to hand in ends here. Also gives the warnings, which `review` gets before anything is
+    stored. Without `is_strict`, work that cannot be graded is only a warning too.
+    """
     source = Path(os.path.abspath(source))
-    with unchanged_on_failure():
-        files, skipped = gather(source)
-        return submit(course, source.name if source.is_dir() else source.stem, files), skipped
-
-
-@contextmanager
-def unchanged_on_failure() -> Iterator[None]:
     try:
-        yield
+        if (hand_in.GROUPS / course).is_relative_to(source.resolve()):
+            raise Failure(f"{source.name} is the course's shared folder; name your own work")
+        check_name(name := source.name if source.is_dir() else source.stem)
+        is_assignment = (released := outbound_of(course) / name).is_dir()
+        own = [source / each for each in OF_NBGRADER if is_assignment]
+        files, skipped = gather(source, lambda path: path in own or is_ignored(path))
+        if is_assignment:
+            found = gradable.check_assignment(files, released)
+        else:
+            found = gradable.check_other_work(files, released.parent)
+        if found.faults and is_strict:
+            raise Failure(". ".join(found.faults))
+        warnings = [f"{each}." for each in found.faults] + found.warnings
+        warnings += repetition(course, name, files) + [f"Left out {each}" for each in skipped]
+        review(warnings)
+        secret = {SECRET: secrets.token_hex(64).encode()} if is_assignment else {}
+        return submit(course, name, files | secret), warnings
     except (Failure, OSError) as error:
-        raise Failure(f"nothing was handed in, and earlier submissions stay: {error}") from None
+        reason = str(error)
+        if isinstance(error, PermissionError) and error.filename:
+            reason = f"you may not read {error.filename}"
+        raise Failure(f"nothing was handed in, and earlier submissions stay: {reason}") from None
 
 
 def class_list(course: str) -> dict[str, dict[str, str]]:

@@ -73,6 +73,9 @@ class Submit(InCourse, default.ExchangeSubmit):
     def init_dest(self) -> None:
         """The node's hand-in service chooses it."""
 
+    def review(self, warnings: list[str]) -> None:
+        """Before anything is stored. The Assignment List replaces it: it shows no log."""
+
     def copy_files(self) -> None:
         course = self.coursedir.course_id
         source, cache = Path(self.src_path), Path(self.cache, course)
@@ -82,14 +85,15 @@ class Submit(InCourse, default.ExchangeSubmit):
         def is_ignored(path: Path) -> bool:
             return bool(ignored(str(path.parent), [path.name]))
 
+        options = {"is_strict": self.strict, "is_ignored": is_ignored, "review": self.review}
         try:
-            stored, skipped = student.submit(course, source, cache, self.strict, is_ignored)
+            stored, warnings = student.submit(course, source, cache, **options)
         except Failure as failure:
             self.fail(str(failure))
-        for each in skipped:
-            self.log.warning("Your teachers will not get %s", each)
         self.log.info("Submitted as: %s %s %s", course, stored.name, f"{stored.at:{STAMP}}")
         self.log.info("Receipt: %s", stored.receipt())
+        for each in warnings:
+            self.log.warning("%s", each)
 
 
 class List(default.ExchangeList):

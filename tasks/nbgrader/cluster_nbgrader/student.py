@@ -6,27 +6,25 @@ It does not import nbgrader, which takes seconds: a whole class hands in just be
 import hashlib
 import os
 import pwd
-import secrets
 import shutil
 import sqlite3
-from collections.abc import Callable
 from contextlib import closing, suppress
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import Any
 
 from cluster_os import submissions
+from cluster_os.gradable import notebooks_in as notebooks_in
 from cluster_os.hand_in import GROUPS
 from cluster_os.page_requests import Request, serve
 from cluster_os.submissions import SECRET, STAMP, Submission
 from cluster_os.system import Failure
 
-# Fetched feedback, and the files that collecting writes.
-IGNORED = ("feedback", "timestamp.txt", SECRET)
 MAX_PAGE_BYTES = 6 * 2**20
 
 
 def exchange_of(course: str) -> Path:
-    return GROUPS / course / "handouts/.nbgrader" / course
+    return submissions.outbound_of(course).parent
 
 
 def released(course: str, name: str) -> Path:
@@ -36,44 +34,23 @@ def released(course: str, name: str) -> Path:
     return folder
 
 
-def notebooks_in(folder: Path) -> list[str]:
-    return sorted(each.name for each in folder.glob("[!.]*.ipynb"))
-
-
 def cache_of(course: str) -> Path:
     """Where nbgrader looks for a student's earlier submissions."""
     return Path.home() / ".local/share/jupyter/nbgrader_cache" / course
 
 
-def submit(
-    course: str,
-    source: Path,
-    cache: Path,
-    is_strict: bool = True,
-    is_ignored: Callable[[Path], bool] = lambda _: False,
-) -> tuple[Submission, list[str]]:
-    """Hands in the folder of an assignment. Also gives what it has left out."""
-    with submissions.unchanged_on_failure():
-        expected = notebooks_in(released(course, source.name))
-        files, skipped = submissions.gather(
-            source, lambda path: str(path.relative_to(source)) in IGNORED or is_ignored(path)
-        )
-        missing = [each for each in expected if each not in files]
-        if missing and is_strict:
-            raise Failure(
-                f"{', '.join(missing)} is missing from {course}/{source.name}; "
-                "a notebook has to keep its name"
-            )
-        files[SECRET] = secrets.token_hex(64).encode()
-        stored = submissions.submit(course, source.name, files)
+def submit(course: str, source: Path, cache: Path, **options: Any) -> tuple[Submission, list[str]]:
+    """Hands in the folder of an assignment, as `submit_path` does with these options."""
+    released(course, source.name)
+    stored, warnings = submissions.submit_path(course, source, **options)
     # A full home must not make a stored submission look like a failure.
     with suppress(OSError):
         entry = cache / f"{pwd.getpwuid(os.getuid()).pw_name}+{stored.path.name}"
         entry.mkdir(parents=True)
-        for name in {each.partition("/")[0] for each in files}:
+        for name in {each.partition("/")[0] for each in stored.sizes}:
             (entry / name).symlink_to(stored.path / name)
         (entry / "timestamp.txt").write_text(f"{stored.at:{STAMP}}")
-    return stored, skipped + [f"{each}: it is missing" for each in missing]
+    return stored, warnings
 
 
 def feedback_of(course: str, name: str) -> dict[str, Path]:
@@ -120,8 +97,8 @@ def fetch(request: Request) -> str:
 def submit_from_page(request: Request) -> dict[str, object]:
     course = request["course"]
     source = Path.home() / course / released(course, request["name"]).name
-    stored, skipped = submit(course, source, cache_of(course))
-    return {"name": stored.name, "receipt": stored.receipt(), "skipped": skipped}
+    stored, warnings = submit(course, source, cache_of(course))
+    return {"name": stored.name, "receipt": stored.receipt(), "warnings": warnings}
 
 
 def read_feedback(request: Request) -> str:

@@ -120,3 +120,92 @@ def test_a_full_copy_of_the_largest_submission_leaves_nothing_out(week):
     submit("physics", "deep", files)
     [work] = work_of("physics", ME, "deep", week.with_name("copy"))
     assert (work.files, work.skipped) == (len(files), [])
+
+
+def cell(source, name="", **more):
+    settings = {"nbgrader": {"grade_id": name, "solution": name.startswith("answer")}}
+    return {"cell_type": "code", "source": source, "metadata": settings if name else {}, **more}
+
+
+def exercise(answer="raise NotImplementedError", *more, suffix=""):
+    cells = [cell(answer, f"answer{suffix}"), cell("assert x", f"test{suffix}"), *more]
+    return json.dumps({"cells": cells, "metadata": {}})
+
+
+BLANK, SOLVED = exercise(), exercise("x = 1")
+RUN = BLANK.replace('"source"', '"outputs": [{"text": "error"}], "source"')
+
+
+@pytest.fixture
+def ps1(week):
+    released = submissions.outbound_of("physics") / "ps1"
+    released.mkdir(parents=True)
+    files = {"p.ipynb": BLANK, "q.ipynb": exercise(suffix="2"), "model.py": "pass"}
+    for name, text in files.items():
+        (released / name).write_text(text)
+    return shutil.copytree(released, week.with_name("ps1"))
+
+
+def edit(folder, files):
+    for name, text in files.items():
+        (folder / name).unlink() if text is None else (folder / name).write_text(text)
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"),
+    [
+        ({}, "nothing in ps1 has changed"),
+        ({"p.ipynb": RUN, "p-Copy1.ipynb": BLANK}, "nothing in ps1 has changed"),
+        ({"Untitled.ipynb": json.dumps({"cells": [cell("")], "metadata": {}})}, "nothing in ps1"),
+        ({"p.ipynb": exercise(" raise NotImplementedError\n", cell(""))}, "nothing in ps1"),
+        ({"mine.ipynb": SOLVED, "p.ipynb": None}, "p.ipynb is missing"),
+        ({"mine.ipynb": SOLVED}, "your answers are in mine.ipynb, but only p.ipynb is graded"),
+        ({"p.ipynb": SOLVED[:-20]}, "p.ipynb is damaged"),
+        ({"p.ipynb": "", "model.py": "x = 1"}, "p.ipynb is damaged"),
+        ({"p.ipynb": '{"cells": [1], "metadata": {}}'}, "p.ipynb is damaged"),
+        ({"p.ipynb": exercise("x = 1", suffix="2")}, "p.ipynb has none of the assignment's cells"),
+    ],
+)
+def test_work_that_cannot_be_graded_gets_no_receipt(ps1, files, reason):
+    edit(ps1, files)
+    with pytest.raises(Failure, match=f"nothing was handed in.*{reason}"):
+        submit_path("physics", ps1)
+    assert work_of("physics", ME) == []
+    assert any(reason in each for each in submit_path("physics", ps1, is_strict=False)[1])
+
+
+@pytest.mark.parametrize(
+    ("files", "warnings"),
+    [
+        ({"p.ipynb": SOLVED, "q.ipynb": exercise("1", suffix="2"), "old.ipynb": SOLVED}, []),
+        ({"p.ipynb": SOLVED}, ["q.ipynb has no answers"]),
+        ({"model.py": "x = 1"}, ["p.ipynb has no answers", "q.ipynb has no answers"]),
+        ({"p.ipynb": BLANK.replace("assert x", "1")}, ["No answer cell of p.ipynb", "q.ipynb"]),
+        ({"p.ipynb": SOLVED.replace("answer", "a")}, ["p.ipynb lacks the answer cell", "q.ipynb"]),
+    ],
+)
+def test_partial_work_gets_a_receipt_and_a_warning(ps1, files, warnings):
+    edit(ps1, files)
+    stored, found = submit_path("physics", ps1)
+    assert all(a.startswith(b) for a, b in zip(found, warnings, strict=True))
+    assert submissions.SECRET in stored.sizes
+    assert "Nothing has changed since you handed in" in submit_path("physics", ps1)[1][-1]
+
+
+def test_an_assignment_cannot_pass_for_other_work(ps1):
+    edit(ps1, {"p.ipynb": SOLVED, "mine.ipynb": SOLVED, "ps1.pdf": "1", "cut.ipynb": "{"})
+    for path, reason in {
+        shutil.copytree(ps1, ps1.with_name("ps1 final")): "hand in the folder ps1",
+        ps1 / "p.ipynb": "hand in the folder ps1",
+        ps1 / "ps1.pdf": "p.ipynb is missing",
+        ps1 / "cut.ipynb": "cut.ipynb is damaged",
+    }.items():
+        with pytest.raises(Failure, match=reason):
+            submit_path("physics", path)
+    assert "no receipt for ps1" in submit_path("physics", ps1 / "mine.ipynb")[1][0]
+
+
+def test_a_link_to_the_courses_folder_is_refused_in_words(week):
+    (link := week / "physics-shared").symlink_to(hand_in.GROUPS / "physics")
+    with pytest.raises(Failure, match="physics-shared is the course's shared folder"):
+        submit_path("physics", link)

@@ -87,7 +87,7 @@ async function submitInLab(lab: ServicesLab, page: Page): Promise<void> {
   await lab.as('otto', 'mv physics/ps1/{ps1,mine}.ipynb')
   await button(page, 'Submit').click()
   const refusal = await page.locator('.jp-Dialog').innerText()
-  assert.match(refusal, /ps1\.ipynb is missing/)
+  assert.match(refusal, /ps1\.ipynb\sis\smissing/)
   assert.doesNotMatch(refusal, /Traceback/)
   await page.locator('.jp-Dialog button').last().click()
   await lab.as('otto', 'mv physics/ps1/{mine,ps1}.ipynb')

@@ -10,6 +10,7 @@ import { follow, importClass, PASSWORD, save } from './students.ts'
 
 const COURSE = '/shared/groups/class'
 const HOME = '/shared/home/student.0'
+const HANDOUT = `${HOME}/class/handouts/week1`
 const JOB_NAME = '<i>week 1</i>|a'
 const JOB = `#!/bin/bash
 module load demo
@@ -36,12 +37,12 @@ git add .; git -c user.name=teacher -c user.email=teacher@example.edu commit -qm
 
 async function workInTerminal(lab: ServicesLab, page: Page): Promise<void> {
   await page.locator('.jp-LauncherCard[title="Start a new terminal session"]').click()
-  await untilThere(lab.node, `test -e ${HOME}/week1/exercise.sh`)
+  await untilThere(lab.node, `test -e ${HANDOUT}/exercise.sh`)
   await page.locator('.xterm-screen').click()
-  await page.keyboard.type('cd ~/week1; bash exercise.sh >log 2>&1; echo $? >code\n')
-  await untilThere(lab.node, `test -s ${HOME}/week1/code`)
-  const log = await lab.node.read(`cat ${HOME}/week1/log`)
-  assert.equal(await lab.node.read(`cat ${HOME}/week1/code`), '0', log)
+  await page.keyboard.type(`cd ${HANDOUT}; bash exercise.sh >log 2>&1; echo $? >code\n`)
+  await untilThere(lab.node, `test -s ${HANDOUT}/code`)
+  const log = await lab.node.read(`cat ${HANDOUT}/log`)
+  assert.equal(await lab.node.read(`cat ${HANDOUT}/code`), '0', log)
   assert.match(log, /srun does not work in a notebook that runs in Kubernetes/)
   assert.match(log, /later student\. PD/)
 }
@@ -85,9 +86,9 @@ async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
 
 /** From the start form to a job that the handout's exercise submits in a pod's terminal. */
 async function doExercise(lab: ServicesLab, page: Page): Promise<void> {
-  await lab.node.read(`rm -rf ${HOME}/week1`)
+  await lab.node.read(`rm -rf ${HANDOUT} ${HOME}/.jupyter/lab/workspaces`)
   const repo = `${COURSE}/handouts/week1`
-  const query = new URLSearchParams({ repo, branch: 'main', urlpath: 'lab/tree/week1?reset' })
+  const query = new URLSearchParams({ repo, branch: 'main', urlpath: 'lab/tree/week1' })
   await page.goto(`/hub/user-redirect/git-pull?${query.toString()}`)
   await until('the form shows what is free', async () => {
     await page.reload()
@@ -148,7 +149,7 @@ export function lessonTests(test: Suite, lab: ServicesLab, password: string): vo
       await doExercise(lab, page)
       const changed = await lab.tryAs('student.1', `cd ${COURSE}/common; cat notes && echo >>notes`)
       assert.match(changed.stdout + changed.stderr, /mine[^]*Permission denied/)
-      await page.goto(`/user/student.0/vscode/?folder=${HOME}/week1`)
+      await page.goto(`/user/student.0/vscode/?folder=${HANDOUT}`)
       await page.locator('.explorer-item', { hasText: 'exercise.sh' }).waitFor()
       await readClusterPage(lab, page)
       await stopNotebook(page)

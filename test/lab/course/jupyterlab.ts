@@ -13,8 +13,8 @@ const HUB = '/usr/share/cluster-os/tasks/jupyterhub'
 const PREFIX = '/opt/cluster-os/envs/role.jupyter/*'
 const PORT = 8888
 
-async function installServer({ node, operator }: ServicesLab): Promise<void> {
-  await operator.configure(['vars', 'lan_ports'], `[${PORT}/tcp]`)
+export async function installServer({ node, operator }: ServicesLab, port = PORT): Promise<void> {
+  await operator.configure(['vars', 'lan_ports'], `[${port}/tcp]`)
   const packed = await packedFor(['jupyterhub'])
   await copyPacked(
     node,
@@ -44,14 +44,29 @@ async function inLab(lab: ServicesLab, user: string, work: (page: Page) => Promi
   }
 }
 
-export async function asStudent(page: Page): Promise<void> {
+/** Of a student whose only fetched assignment has no answers. `answer` changes only its file `data`. */
+export async function submitTwice(page: Page, answer: () => Promise<unknown>): Promise<void> {
+  const submit = page.getByRole('button', { name: 'Submit', exact: true })
+  const refusal = async () => {
+    await submit.click()
+    const text = await page.locator('#submission-message').innerText()
+    await page.locator('.jp-Dialog button').last().click()
+    return text.replaceAll(/\s+/g, ' ')
+  }
+  assert.match(await refusal(), /^Assignment not submitted: nothing was handed in.*has changed/)
+  await answer()
+  assert.match(await refusal(), /p\.ipynb has no answers.*press Submit again/)
+  await submit.click()
+  await page.getByRole('button', { name: 'Fetch Feedback', exact: true }).waitFor()
+}
+
+async function asStudent(lab: ServicesLab, page: Page): Promise<void> {
   const button = (name: string) => page.getByRole('button', { name, exact: true })
   await page.getByRole('menuitem', { name: 'Nbgrader' }).click()
   assert.doesNotMatch(await page.locator('.lm-Menu').innerText(), /Formgrader|Course List/)
   await page.getByRole('menuitem', { name: 'Assignment List' }).click()
   await button('Fetch').first().click()
-  await button('Submit').click()
-  await button('Fetch Feedback').waitFor()
+  await submitTwice(page, () => lab.as('lise', 'echo 5 >algebra/ps1/data'))
   await page.locator('#course_list_dropdown').click()
   await page.locator('#course_list').getByText('physics').click()
   await page.getByText('feedback available to fetch').waitFor()
@@ -74,7 +89,7 @@ export async function asTeacher(page: Page): Promise<void> {
 export function jupyterLabTests(test: Suite, lab: ServicesLab): void {
   test('JupyterLab: a student of two courses fetches, submits, validates and gets feedback', async () => {
     await installServer(lab)
-    await inLab(lab, 'lise', asStudent)
+    await inLab(lab, 'lise', (page) => asStudent(lab, page))
     assert.match(await lab.as('emmy', 'cluster-os hand-in list algebra ps1'), /^lise +handed in/m)
     await lab.node.read("journalctl -u lab | grep 'cluster_notebook.*successfully loaded'")
   })

@@ -1,0 +1,1 @@
+"""Handouts and work without nbgrader, for the hub's pages: decision 0051."""
