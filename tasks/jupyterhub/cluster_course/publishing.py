@@ -1,5 +1,6 @@
 """What teachers do with handouts. Each action is a commit, and asks before students lose anything."""
 
+import os
 import re
 import shutil
 from collections.abc import Callable, Iterable
@@ -21,6 +22,7 @@ Files = dict[str, bytes]
 PRIVATE = [f"teachers/{e}" for e in ("source", "submitted", "autograded", "feedback", "collected")]
 PRIVATE += ["submissions", "hand-in"]
 MARKER = re.compile(rb"BEGIN (?:SOLUTION|HIDDEN TESTS|MARK SCHEME)")
+FROM = "Source:"
 MAX_NAMED, MAX_HISTORY = 20, 100
 # A deleted handout's folder is this, a space, and its name.
 DELETED_AT = "%Y-%m-%dT%H:%M:%S.%fZ"
@@ -28,9 +30,8 @@ DELETED_AT = "%Y-%m-%dT%H:%M:%S.%fZ"
 
 def listed(names: Iterable[str]) -> str:
     every = sorted(map(hand_in.printable, names))
-    return ", ".join(every[:MAX_NAMED]) + f" and {len(every) - MAX_NAMED} more" * (
-        len(every) > MAX_NAMED
-    )
+    more = len(every[MAX_NAMED:])
+    return ", ".join(every[:MAX_NAMED]) + (f" and {more} more" if more else "")
 
 
 def everybody(course: str) -> str:
@@ -87,6 +88,13 @@ def replace_files(folder: Path, files: Files) -> None:
         (folder / name).write_bytes(content)
 
 
+def commit_from(handout: Handout, source: Path, message: str) -> bool:
+    """The commit names its folder, so that going back to it also makes Update use that again."""
+    own = "" if source.resolve() == handout.path.resolve() else str(source)
+    write_file(handout.path / ".git" / SOURCE, own, 0o664)
+    return commit(handout.path, f"{message}\n\n{FROM}{own}")
+
+
 def keep_changes_in_place(handout: Handout) -> None:
     commit(handout.path, "Changes in the handout's own folder")
 
@@ -129,8 +137,8 @@ def named(request: Request, *states: str) -> Handout:
 def read_source(course: str, source: Path) -> tuple[Files, list[str]]:
     top = (hand_in.GROUPS / course).resolve()
     inside = [Path.home().resolve(), top / "teachers", top / "handouts"]
-    if not source.is_dir():
-        raise Failure(f"there is no folder {source}; name one in your home")
+    if not os.path.isdir(source):
+        raise Failure(f"there is no folder {source} that you can open; publish one of your home")
     if any(each.is_relative_to(source) for each in inside):
         raise Failure(f"{source} holds more than a handout; name one folder in your home")
     if any(source.is_relative_to(top / each) for each in PRIVATE):
@@ -146,8 +154,7 @@ def store(handout: Handout, source: Path, files: Files, message: str) -> bool:
     if source != handout.path.resolve():
         keep_changes_in_place(handout)
         replace_files(handout.path, files)
-    write_file(handout.path / ".git" / SOURCE, str(source), 0o664)
-    return commit(handout.path, message)
+    return commit_from(handout, source, message)
 
 
 def update_from(request: Request, handout: Handout, source: Path) -> list[str]:
@@ -194,10 +201,14 @@ def go_back(request: Request) -> list[str]:
         raise Failure(f"{handout.path.name} has no such version")
     change = handout.files(), handout.files(version), handout.state == "published"
     confirm(request, consequences(request["course"], *change))
-    at = time_text(int(git(handout.path, "log", "-1", "--format=%ct", version)))
+    about = os.fsdecode(git(handout.path, "log", "-1", "--format=%ct %b", version)).strip()
+    seconds, _, body = about.partition(" ")
+    at, source = time_text(int(seconds)), handout.source()
+    if body.startswith(FROM):
+        source = Path(body.removeprefix(FROM) or handout.path)
     keep_changes_in_place(handout)
     git(handout.path, "read-tree", "--reset", "-u", version)
-    commit(handout.path, f"Go back to the version of {at}")
+    commit_from(handout, source, f"Go back to the version of {at}")
     return [f"{handout.path.name} has the files of {at} again."]
 
 
@@ -209,6 +220,10 @@ def move(handout: Handout, to: Path, message: str) -> None:
     git(to, "commit", "--quiet", "--allow-empty", "--only", "--message", message)
 
 
+def earlier_names(course: str, name: str) -> list[Path]:
+    return [e for e in place_of(course).iterdir() if e.is_symlink() and e.readlink() == Path(name)]
+
+
 def rename(request: Request) -> list[str]:
     course, handout, name = request["course"], named(request), request["to"].strip()
     old = handout.path.name
@@ -218,7 +233,8 @@ def rename(request: Request) -> list[str]:
     confirm(request, [] if find(course, name, handout.state) == handout else lines)
     move(handout, handout.path.with_name(name), f"Rename {old} to {name}")
     free(place_of(course) / name)
-    link(place_of(course) / old, Path(name))
+    for each in [*earlier_names(course, old), place_of(course) / old]:
+        link(each, Path(name))
     return [f"{old} is now {name}. Earlier links and students' folders keep working."]
 
 
@@ -245,11 +261,10 @@ def delete(request: Request) -> list[str]:
     course, handout = request["course"], named(request)
     name = handout.path.name
     confirm(request, [*loss(course, handout), f"{name} moves to the deleted handouts."])
-    earlier = [e for e in place_of(course).iterdir() if e.is_symlink() and e.resolve().name == name]
     to = place_of(course, "deleted") / f"{datetime.now(UTC):{DELETED_AT}} {name}"
     move(handout, to, "Delete")
     # They must not lead to a later handout of this name.
-    for each in earlier:
+    for each in earlier_names(course, name):
         each.unlink()
     return [f"{name} is deleted."]
 

@@ -19,7 +19,7 @@ from .folders import entries_in, locked
 from .merging import is_used, merge_lines, merge_notebooks
 from .repository import LINK, PROGRAM, Entry, Handout, commit_in, find, git, place_of, tree_in
 
-# In the student's folder: the handout's `name`, its `commit`, and the blob of each of its `files`.
+# In the student's `folder`: the handout's `name`, its `commit`, and the blob of each of its `files`.
 RECORD = ".handout-v1.json"
 # In an updated notebook's metadata: [the blob in the record, the blob that it has now]. If an open
 # tab saves the old notebook over it, this goes too, and the update is repeated.
@@ -35,13 +35,14 @@ class Copy:
 
     def save(self) -> None:
         record = {"name": self.name, "commit": self.commit, "files": self.files}
-        write_file(self.folder / RECORD, json.dumps(record), 0o644)
+        write_file(self.folder / RECORD, json.dumps(record | {"folder": self.folder.name}), 0o644)
 
 
 def copy_in(folder: Path, course: str) -> Copy | None:
-    with suppress(OSError, ValueError, TypeError, Failure):
+    """A folder that the student has renamed or copied is theirs alone."""
+    with suppress(OSError, ValueError, KeyError, TypeError, Failure):
         if record := read_json(folder / RECORD):
-            return Copy(folder, **record)
+            return Copy(**record | {"folder": folder}) if record["folder"] == folder.name else None
         # nbgitpuller's clone, from a link of release 1.1.
         origin = f"{place_of(course) / folder.name}"
         if str(place_of(course)) in read_text(folder / ".git/config"):
@@ -59,7 +60,7 @@ def numbered(path: Path, label: str, suffix: str = "") -> Iterator[Path]:
 
 
 def own_copy(course: str, handout: Handout, top: Path) -> Copy:
-    """Known by its commit, as the student may rename the folder, and the teacher the handout."""
+    """Known by its commit, as the teacher may rename the handout, and give its name to another."""
     name = handout.path.name
     folders = [Path(e) for each in (top, Path.home()) for e in entries_in(each, None) if e.is_dir()]
     for folder in sorted(folders, key=lambda each: each.name != name):
@@ -229,6 +230,8 @@ def open_handout(request: Request) -> dict[str, object]:
         raise Failure(f"rename {course} in your home: the course's folder needs that name")
     with locked(top):
         update = Update(handout, own_copy(course, handout, top))
+        if not update.copy.commit and update.copy.folder.name != handout.path.name:
+            update.notes.append(f"It is new. Your other folder {handout.path.name} stays as it is.")
         update.run(revision)
     return {"folder": str(update.copy.folder.relative_to(Path.home())), "notes": update.notes}
 

@@ -62,7 +62,7 @@ def test_another_folder_of_the_same_name_asks_and_can_be_undone(course):
     assert [each.name for each in course.open()[0].glob("[!.]*")] == ["Ü b"]
     changes = course.do("handout", name="week1")["changes"]
     assert [each["is_current"] for each in changes] == [True, False, True]
-    assert "This replaces it with" not in course.question("handout-update", name="week1")
+    assert course.do("handout-update", name="week1") == ["week1 is unchanged."]
 
 
 def answer(**settings):
@@ -98,7 +98,10 @@ def test_a_renamed_handout_keeps_its_links_and_folders_and_frees_its_name(course
     with pytest.raises(Failure, match="is taken"):
         course.do("handout-rename", name="intro", to="week1")
     course.do("handout-rename", name="intro", to="Woche 1")
-    assert states() == [("Woche 1", "published"), ("week1", "published")]
+    course.do("handout-rename", name="Woche 1", to="last")
+    course.publish({"a": "third"}, "Woche 1")
+    assert course.open("intro")[0] == folder
+    assert states() == [("Woche 1", "published"), ("last", "published"), ("week1", "published")]
 
 
 def test_withdrawing_and_deleting_ask_and_can_be_undone(course):

@@ -104,18 +104,20 @@ def test_a_folder_of_release_1_1_is_updated_where_it_is_and_only_by_its_own_cour
     assert course.open(course="algebra")[0] == course.student / "algebra/handouts/week1"
 
 
-def test_a_folder_that_is_in_the_way_stays_and_a_renamed_copy_is_found(course):
+def test_a_folder_that_is_in_the_way_stays_and_so_does_a_renamed_copy(course):
     course.publish({"a": "1"})
     course.write(course.student, {"physics": "a file"})
     with pytest.raises(Failure, match="rename physics in your home"):
         course.open()
     (course.student / "physics").unlink()
     course.write(course.student, {"physics/handouts/week1/a": "mine"})
-    folder, _ = course.open()
+    folder, [note] = course.open()
+    assert "Your other folder week1 stays" in note
     assert (folder.name, (folder.with_name("week1") / "a").read_text()) == ("week1 (new)", "mine")
     assert course.open()[0] == folder
     folder.rename(course.student / "mine")
-    assert course.open()[0] == course.student / "mine"
+    course.publish({"a": "2"})
+    assert (course.open()[0], (course.student / "mine/a").read_text()) == (folder, "1")
 
 
 def test_a_teacher_sees_only_the_notebooks_that_lie_in_the_courses_folder(course, monkeypatch):

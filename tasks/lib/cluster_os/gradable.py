@@ -86,7 +86,7 @@ def check_assignment(files: Files, released: Path) -> Findings:
         elif has_work(notebook, given):
             found.warnings += doubts(name, notebook, given)
         else:
-            copies = copies_of(given, {k: v for k, v in own.items() if k not in expected})
+            copies = copies_of(given, {k: v for k, v in own.items() if not (released / k).exists()})
             changed -= {name, *copies}
             found.warnings.append(f"{name} has no answers. If you have written some, save it.")
             found.faults += [
