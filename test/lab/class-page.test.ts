@@ -82,6 +82,7 @@ test.before(async () => {
   await put(lab.node, Buffer.from(SLOW_PROXY), '/usr/local/bin/slow-proxy')
   await lab.node.read('chmod 755 /usr/local/bin/slow-proxy')
   url = await startBareHub(lab.node, '--ConfigurableHTTPProxy.command=/usr/local/bin/slow-proxy')
+  lab.hubPort = Number(new URL(url).port)
   await linksOf(lab, `invite ${INVITED} --url ${url}`)
   browser = await openBrowser()
   teacher = await enter(await linkOf(lab, 'ada'))

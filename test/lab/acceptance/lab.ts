@@ -32,6 +32,8 @@ export class ServicesLab {
   operator!: Environments
   /** Of the user demo. The user `other` has none. */
   password = ''
+  /** A hub without Kubernetes has another. */
+  hubPort = 30_443
   readonly #count: number
 
   constructor(nodes = 3) {
@@ -52,7 +54,7 @@ export class ServicesLab {
   }
 
   get hubUrl(): string {
-    return `https://${this.node.ipv4}:30443`
+    return `https://${this.node.ipv4}:${this.hubPort}`
   }
 
   /** Uses the lab that LAB= names if it exists, and else creates one. */
