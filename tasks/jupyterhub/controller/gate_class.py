@@ -17,7 +17,7 @@ from .gate_users import Account, account_of, ask_users, groups_of, settings
 ROOT_GROUPS = {"sudo", "wheel", "admin", "docker", "lxd", "incus-admin", "libvirt"}
 DEVICE_GROUPS = {"users", "audio", "video", "render", "dialout", "plugdev"}
 LOGGED_FIELDS = ("action", "course", "student", "students", "team")
-SEAT_FIELDS = ("name", "email", "number", "is_claim", "uid", "at", "digest")
+SEAT_FIELDS = ("name", "email", "number", "is_claim", "seat", "at", "digest")
 CLASS_FIELDS = (*LOGGED_FIELDS, *SEAT_FIELDS, "confirmed")
 
 

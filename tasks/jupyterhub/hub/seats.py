@@ -94,7 +94,7 @@ class Seats:
         if not await is_saved():
             raise RuntimeError(UNSAVED)
         for row in rows:
-            seat = {"uid": str(row.uid), "student": row.login, "at": str(row.at)}
+            seat = {"seat": str(row.uid), "student": row.login, "at": str(row.at)}
             await self.ask("give", **seat, **json.loads(row.person), digest=row.digest)
 
     async def describe(self) -> dict[str, Any]:

@@ -86,7 +86,7 @@ def offer(classes: Classes, course: str, request: Request) -> Values:
 def give(classes: Classes, course: str, request: Request) -> None:
     """Any node may repeat it: it writes the same records, and every later one wins over them."""
     for seat in classes.free_seats(course):
-        if str(seat["uid"]) == request["uid"]:
+        if str(seat["uid"]) == request["seat"]:
             link = stored_link(int(request["at"]) + VALID_S, request["digest"])
             holder = text_of(person_in(request))
             records = {f"{course} seat {seat['uid']}": holder, account_of(seat).key: link}

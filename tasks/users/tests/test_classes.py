@@ -39,7 +39,7 @@ class Node(ClassDesk):
         return True
 
     def ask(self, action, **fields):
-        return self.answer({"course": "physics", "action": action} | fields)
+        return self.answer({"course": "physics", "action": action} | fields | {"uid": 0})
 
     def agree(self, action, **fields):
         before = self.accounts()
@@ -49,7 +49,7 @@ class Node(ClassDesk):
 
     def seat(self, person, token="token"):
         offer = self.ask("offer", **person)
-        seat = {"uid": str(offer["uid"]), "at": str(int(time.time())), "digest": digest(token)}
+        seat = {"seat": str(offer["uid"]), "at": str(int(time.time())), "digest": digest(token)}
         self.ask("give", **seat, **offer["person"])
         return seat | offer["person"]
 
