@@ -153,7 +153,7 @@ class ClassHandler(CoursePage):
         seats.end_code(self.db, course)
         if action == "new-code":
             seats.new_code(self.db, course, self.current_user.name)
-        self.redirect(f"{self.request.path}#seats")
+        self.redirect(self.request.path)
 
     @web.authenticated
     async def get(self, course: str) -> None:
