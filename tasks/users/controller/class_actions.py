@@ -22,8 +22,8 @@ from .typed_person import Person, marks_of, person_in
 
 TEAM = re.compile(r"[a-z0-9][a-z0-9_-]*")
 MAX_GROUP_NAME = 32
-# GlusterFS's client passes on no more groups of a process.
-MAX_GROUPS = 32
+# GlusterFS 11 passes on a process's first 86 groups or so, which fill a request's header.
+MAX_GROUPS = 80
 ENDS = "notebooks and SSH logins end; running jobs go on"
 
 

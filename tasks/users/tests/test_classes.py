@@ -221,7 +221,7 @@ def test_a_team_cannot_have_any_name(node, name):
 
 
 def test_a_team_is_refused_before_a_teacher_has_too_many_groups(node):
-    for number in range(29):
+    for number in range(77):
         node.ask("join", team=str(number), students="otto")
-    with pytest.raises(Failure, match="ada would be in more than the 32 groups"):
+    with pytest.raises(Failure, match="ada would be in more than the 80 groups"):
         node.ask("join", team="more", students="lise")

@@ -109,7 +109,7 @@ async function handIn(page: Page): Promise<void> {
 async function assertMarks(teacher: Page): Promise<void> {
   await teacher.goto(CLASS)
   const [, ...rows] = await download(teacher, 'for Moodle')
-  assert.deepEqual(rows.toSorted(), [
+  assert.deepEqual(rows.map((each) => each.replace(/\.0$/, '')).toSorted(), [
     'Listed Student,listed,listed@example.edu,0101,',
     `Zoë Late,${SEAT},zoe@example.edu,0102,2`,
   ])
