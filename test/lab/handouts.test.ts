@@ -1,4 +1,5 @@
 // (Campaign.) Handouts, receipts and saved notebooks in a browser, with the real hub on one node.
+import type { Browser } from 'playwright-core'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
 import { ServicesLab } from './acceptance/lab.ts'
@@ -27,6 +28,7 @@ class BareLab extends ServicesLab {
 }
 
 const lab = new BareLab(1)
+let browser: Browser | undefined
 const pages = {} as Visitors
 
 test.before(async () => {
@@ -40,13 +42,13 @@ test.before(async () => {
     await startBareHub(lab.node)
   }
   await linksOf(lab, `invite ${Object.keys(PEOPLE).join(' ')} --url ${lab.hubUrl}`)
-  const browser = await openBrowser()
+  browser = await openBrowser()
   for (const name of ['ada', 'emmy', 'lise', 'otto'] as const) {
     pages[name] = await enter(lab, browser, name)
   }
 })
 test.after(async () => {
-  await pages.ada.context().browser()?.close()
+  await browser?.close()
   await lab.cluster.started.remove()
 })
 

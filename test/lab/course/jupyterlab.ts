@@ -21,7 +21,8 @@ export async function installServer({ node, operator }: ServicesLab, port = PORT
     packed.filter((file) => file.endsWith('role.jupyter.env')),
   )
   const request = 'src=environment.json.j2 dest=/var/lib/cluster-os-environments/roles/jupyter.json'
-  await node.read(`cd ${HUB}; cluster-os exec all -i localhost, -c local -m template -a '${request}'
+  await node.read(`set -e; mkdir -p /var/lib/cluster-os-environments/roles
+    cd ${HUB}; cluster-os exec all -i localhost, -c local -m template -a '${request}'
     systemctl reload-or-restart cluster-os-environments`)
   await untilThere(node, `ls ${PREFIX}/bin/jupyter-lab`)
 }
