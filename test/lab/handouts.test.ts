@@ -21,13 +21,8 @@ const PEOPLE = {
   otto: 'physics',
 }
 
-class BareLab extends ServicesLab {
-  override get hubUrl(): string {
-    return `https://${this.node.ipv4}:8443`
-  }
-}
-
-const lab = new BareLab(1)
+const lab = new ServicesLab(1)
+lab.hubPort = 8443
 let browser: Browser | undefined
 const pages = {} as Visitors
 
@@ -38,7 +33,7 @@ test.before(async () => {
       await lab.operator.operated(`user add ${name} --groups ${groups}`)
       await untilThere(lab.node, `ls -d ~${name}/physics-shared/handouts`)
     }
-    await installServer(lab, 8443)
+    await installServer(lab, lab.hubPort)
     await startBareHub(lab.node)
   }
   await linksOf(lab, `invite ${Object.keys(PEOPLE).join(' ')} --url ${lab.hubUrl}`)

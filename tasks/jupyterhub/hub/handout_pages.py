@@ -50,7 +50,7 @@ class OpenHandler(CoursePage):
         inside = [each for each in self.get_argument("path", "").split("/") if each.strip(".")]
         url = self.lab_link("/".join([copy["folder"], *inside]))
         if copy["notes"]:
-            await self.show("handout_opened.html", name=name, url=url, **copy)
+            await self.show("handout_opened.html", handout=name, url=url, **copy)
         else:
             self.redirect(url)
 

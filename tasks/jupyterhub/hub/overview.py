@@ -1,6 +1,7 @@
 """The page "Cluster", and the page of one job. They change nothing but the user's own jobs."""
 
 import asyncio
+import re
 import time
 from typing import Any
 from urllib.parse import quote
@@ -17,7 +18,9 @@ JOB = r"\d{1,10}(?:[_+]\d{1,10})?"
 
 class Page(BaseHandler):
     def lab_link(self, path: str) -> str:
-        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(path)}"
+        # JupyterHub decodes the path once, and then uses it as an address.
+        once = re.sub("[%#?]", lambda sign: quote(sign[0]), path)
+        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(once)}"
 
     async def show(self, template: str, **values: object) -> None:
         self.set_header("Cache-Control", "no-store")

@@ -9,7 +9,7 @@ import { type CourseLab, PHYSICS, refusal } from './people.ts'
 /** ada teaches physics, and emmy also algebra. lise takes both, and otto physics. */
 export type Visitors = Record<'ada' | 'emmy' | 'lise' | 'otto', Page>
 
-const NAME = 'Woche 2 ü'
+const NAME = 'Woche #2 ü'
 const OWN = `physics/handouts/${NAME}`
 
 const cell = (source: string, n: number) => ({
