@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
-import { assertFitsPhone, button, link, press } from './pages.ts'
+import { assertFitsPhone, button, link, press, visit } from './pages.ts'
 import { type CourseLab, PHYSICS, refusal } from './people.ts'
 
 /** ada teaches physics, and emmy also algebra. lise takes both, and otto physics. */
@@ -33,6 +33,7 @@ async function publish(teacher: Page, folder: string, course = 'physics'): Promi
 }
 
 async function agree(page: Page, question: RegExp): Promise<string> {
+  await page.waitForLoadState()
   assert.match(await page.innerText('#question'), question)
   return press(page, 'Go ahead')
 }
@@ -53,7 +54,7 @@ function studentTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     await lab.as('ada', writeNotebook(`${NAME}/w.ipynb`, 'Exercise 1', 'Your answer'))
     assert.equal(await publish(ada, `~/${NAME}`), `${NAME} is published.`)
     await link(lise, 'Courses').click()
-    await link(lise, NAME).click()
+    await visit(lise, NAME)
     await button(lise, 'Start').click()
     await lise.locator('.jp-DirListing-item', { hasText: 'w.ipynb' }).waitFor()
     await lab.as(
@@ -69,7 +70,7 @@ function studentTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     await press(ada, `Update: ${NAME}`)
     assert.equal(await agree(ada, /changes w\.ipynb[^]*\(lise, otto\)/), `${NAME} is updated.`)
     await lise.goto('/hub/courses')
-    await link(lise, NAME).click()
+    await visit(lise, NAME)
     assert.match(
       await lise.innerText('#notes'),
       /Your Lösung\.py stays.*Lösung \(new version\)\.py/,
@@ -123,7 +124,7 @@ function teacherTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     await lab.as('emmy', "echo '### BEGIN SOLUTION' >week1/helper.py")
     assert.equal(await publish(emmy, 'week1'), '')
     await agree(emmy, /was published from .*ada\/week1[^]*helper\.py seems to hold a solution/)
-    await link(emmy, 'week1').click()
+    await visit(emmy, 'week1')
     assert.match(await emmy.innerText('tbody'), /emmy[^]*changed a, removed b[^]*ada/)
     await assertFitsPhone(emmy)
     await button(emmy, 'Go back to this version').first().click()
@@ -135,6 +136,7 @@ function teacherTests(test: Suite, lab: CourseLab, pages: Visitors): void {
 
   test('handouts: one is renamed, withdrawn and deleted, and comes back', async () => {
     const { emmy, otto } = pages
+    await emmy.goto('/hub/class/physics/handouts/week1')
     await emmy.getByLabel('New name').fill('<i>intro #1?')
     assert.match(await press(emmy, 'Rename'), /^week1 is now <i>intro #1\?\./)
     await emmy.reload()
@@ -143,12 +145,15 @@ function teacherTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     await agree(emmy, /close for every student/)
     await otto.goto(oldLink('week1'))
     assert.match(await otto.innerText('body'), /may have withdrawn it/)
-    assert.match(await refusal(lab, 'otto', `cat ${PHYSICS}/teachers/withdrawn*/*/a`), /No such/)
+    assert.match(
+      await refusal(lab, 'otto', `cat ${PHYSICS}/teachers/withdrawn*/*/a`),
+      /Permission denied/,
+    )
     await press(emmy, 'Delete')
     assert.match(await agree(emmy, /moves to the deleted/), /is deleted/)
     await emmy.getByText('Deleted handouts').click()
     await press(emmy, 'Undelete: <i>intro #1?')
-    await link(emmy, '<i>intro #1?').click()
+    await visit(emmy, '<i>intro #1?')
     assert.match(await press(emmy, 'Publish again'), /is published/)
     await otto.goto('/hub/courses')
     const path = (await link(otto, '<i>intro #1?').getAttribute('href')) ?? ''

@@ -18,8 +18,15 @@ export async function enter(lab: ServicesLab, browser: Browser, user: string): P
   return page
 }
 
+/** Follows a link, until its page is whole. */
+export async function visit(page: Page, name: string): Promise<void> {
+  await link(page, name).click()
+  await page.waitForLoadState()
+}
+
 /** Presses a form's button, and gives the message of the page that follows. */
 export async function press(page: Page, name: string): Promise<string> {
+  await page.waitForLoadState()
   await Promise.all([page.waitForEvent('load'), button(page, name).click()])
   return (await page.locator('#done, #problem').allInnerTexts()).join()
 }

@@ -6,7 +6,7 @@ import type { ServicesLab } from '../acceptance/lab.ts'
 import { RELEASE } from './grading.ts'
 import { type Visitors, writeNotebook } from './handouts.ts'
 import { submitTwice } from './jupyterlab.ts'
-import { assertFitsPhone, button, link, press } from './pages.ts'
+import { assertFitsPhone, button, press, visit } from './pages.ts'
 import { refusal } from './people.ts'
 
 const SAVED = '/hub/class/physics/students/otto/notebooks'
@@ -29,10 +29,10 @@ export function savedWorkTests(test: Suite, lab: ServicesLab, pages: Visitors): 
     await otto.goto('/hub/courses')
     assert.match(await otto.innerText('main'), /Your teachers can read the notebooks/)
     await ada.goto('/hub/class/physics')
-    await link(ada, 'Saved notebooks: otto').click()
+    await visit(ada, 'Saved notebooks: otto')
     await assertFitsPhone(ada)
     assert.deepEqual(await ada.locator('tbody a').allInnerTexts(), ['mine/ü #1.ipynb'])
-    await ada.locator('tbody a').click()
+    await visit(ada, 'mine/ü #1.ipynb')
     assert.equal(await ada.innerText('h1'), 'Grüße')
     assert.doesNotMatch(await ada.innerText('body'), /\bran\b/)
     for (const [page, path, reason] of [
