@@ -4,6 +4,8 @@ dependencies:
   - python=3.14
   - bubblewrap
   - alembic
+  - beautifulsoup4
+  - bleach
   - ipykernel=7
   - nbclient=0.11
   - nbconvert-core=7

@@ -1,4 +1,6 @@
-"""A teacher's pages for one assignment: its deadline, its results, and marking by hand."""
+"""A teacher's pages for one assignment: its deadline, its results, marking by hand, and the history."""
+
+from urllib.parse import quote
 
 from course_requests import COURSE, NAME, CoursePage, sentence
 from node import ErrorPage
@@ -6,12 +8,14 @@ from tornado import web
 
 # With the fields of each.
 ACTIONS = {
-    "deadline": ["due"],
-    "extension": ["student", "due"],
-    "release": [],
-    "run": ["run", "again"],
+    "deadline": ["day", "time"],
+    "extension": ["student", "day", "time"],
+    "rename": ["new"],
+    "withdraw": [],
+    "delete": [],
+    "run": ["run", "again", "work"],
 }
-RUNS = ("grade", "grade-latest", "feedback")
+RUNS = ("release", "grade", "grade-latest", "feedback", "cancel")
 
 
 class AssignmentHandler(CoursePage):
@@ -30,7 +34,29 @@ class AssignmentHandler(CoursePage):
         if action not in ACTIONS or (action == "run" and self.get_argument("run") not in RUNS):
             raise ErrorPage("There is no such action.")
         outcome = await self.outcome(course, action, name=name, **self.fields(*ACTIONS[action]))
-        await self.show_assignment(course, name, **outcome)
+        if "done" in outcome and action == "rename":
+            new = " ".join(self.get_body_argument("new").split())
+            self.redirect(f"{self.hub.base_url}class/{course}/assignments/{quote(new)}")
+        elif "done" in outcome and action == "delete":
+            self.redirect(f"{self.hub.base_url}class/{course}/history")
+        else:
+            await self.show_assignment(course, name, **outcome)
+
+
+class HistoryHandler(CoursePage):
+    async def show_history(self, course: str, **values: object) -> None:
+        asked = self.fields("name", "before")
+        page = await self.need(course, "history", **asked)
+        await self.show("history.html", course=course, assignment=asked["name"], **page, **values)
+
+    @web.authenticated
+    async def get(self, course: str) -> None:
+        await self.show_history(course)
+
+    @web.authenticated
+    async def post(self, course: str) -> None:
+        outcome = await self.outcome(course, "undo", **self.fields("change", "name", "before"))
+        await self.show_history(course, **outcome)
 
 
 class ProgressHandler(CoursePage):
@@ -43,6 +69,13 @@ class PreviewHandler(CoursePage):
     @web.authenticated
     async def get(self, course: str, name: str) -> None:
         self.show_inert(await self.need(course, "preview", name=name))
+
+
+class GradedHandler(CoursePage):
+    @web.authenticated
+    async def get(self, course: str, name: str) -> None:
+        asked = self.fields("notebook", "student")
+        self.show_inert(await self.need(course, "graded", name=name, **asked))
 
 
 class MarkingHandler(CoursePage):
@@ -78,6 +111,8 @@ HANDLERS = [
     (ASSIGNMENT, AssignmentHandler),
     (f"{ASSIGNMENT}/progress", ProgressHandler),
     (f"{ASSIGNMENT}/preview", PreviewHandler),
+    (f"{ASSIGNMENT}/graded", GradedHandler),
+    (f"/class/{COURSE}/history", HistoryHandler),
     (f"{ASSIGNMENT}/mark", MarkingHandler),
     (rf"/class/{COURSE}/marks/(moodle|canvas|details)\.csv", MarksHandler),
 ]

@@ -10,6 +10,9 @@ from overview import Page
 COURSE = r"([\w.-]{1,32})"
 NAME = r"([^/]{1,400})"
 MAX_FIELD = 25_000
+# Words that begin a refusal. Another may be a login or a file's name, which keeps its case.
+OPENINGS = """a an choose give it its marks more name newer no not nothing release see that the there
+this work you your""".split()
 # For a page that has a student's or a teacher's HTML: no script, no form, and no request.
 INERT = "sandbox; default-src 'none'; img-src data:; style-src 'unsafe-inline'"
 
@@ -25,7 +28,8 @@ def courses_taken(user: Any) -> list[str]:
 
 def sentence(text: str) -> str:
     """The nodes' programs word their errors for a terminal."""
-    return f"{text.rstrip('.')}."
+    start = text[:1].upper() if text.partition(" ")[0] in OPENINGS else text[:1]
+    return f"{start}{text[1:].rstrip('.')}."
 
 
 class CoursePage(Page):
@@ -78,6 +82,7 @@ class CoursePage(Page):
 
     async def show(self, template: str, **values: object) -> None:
         values["hub_url"] = hub_urls(self)[0]
+        values["sentence"] = sentence
         await super().show(
             template, lab_link=self.lab_link, handout_link=self.handout_link, **values
         )

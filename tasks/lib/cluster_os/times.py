@@ -9,6 +9,8 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from .system import Failure
 
 MAX_TEXT = 100
+FIRST_YEAR = 2000
+PLAUSIBLE = timedelta(days=366)
 MAX_OFFSET = timedelta(hours=14)
 WITH_OFFSET = re.compile(
     r"(.*:\d\d(?:\.\d+)?(?: ?[ap]m)?|.*?\S(?= )) ?(?:UTC|GMT)?([+-])(\d\d?):?([0-5]\d)?", re.I
@@ -89,4 +91,14 @@ def parse_time(
         raise Failure(f"{text!r} is not a valid time; {EXAMPLES}") from None
     if not exists:
         raise Failure(f"{text!r} does not exist, because the clocks go forward then")
+    if at.year < FIRST_YEAR:
+        raise Failure(f"{text!r} is in the year {at.year}; write all four digits, as in 2027")
     return utc
+
+
+def doubts_about(due: datetime, may_be_past: bool = False) -> list[str]:
+    """Why a deadline may be a slip."""
+    ahead = in_local_zone(due) - datetime.now(UTC)
+    if abs(ahead) > PLAUSIBLE:
+        return [f"{shown(due)} is more than a year {'ahead' if ahead.days > 0 else 'ago'}."]
+    return [f"{shown(due)} is in the past."] if ahead.days < 0 and not may_be_past else []

@@ -1,4 +1,4 @@
-"""The command nbgrader. With the word --page alone, it answers one request of the hub's page "Class"."""
+"""The command nbgrader. With --page or --run alone, it does one request of the hub's page "Class"."""
 
 import sys
 
@@ -9,6 +9,8 @@ sys.modules["rfc3987_syntax"] = None  # type: ignore[assignment]
 if sys.argv[1:] == ["--page"]:
     skip_package_imports()
     from .teacher import main
+elif sys.argv[1:] == ["--run"]:
+    from .long_work import main
 else:
     from .command import main
 main()

@@ -3,14 +3,20 @@
 import argparse
 import os
 import sys
+from functools import cache
 from pathlib import Path
+from typing import Any
 
 from cluster_os.hand_in import GROUPS, own_courses
 from cluster_os.system import Failure
-from nbgrader.apps import NbGrader, autogradeapp, nbgraderapp
+from nbgrader import apps
+from nbgrader.apps import NbGrader, dbapp, nbgraderapp
 
-from .autograde import JobAutograde
-from .book import fit_gradebook, teachers_folder
+from .book.db_commands import RecordedBook
+from .book.transaction import teachers_folder
+from .grading.autograde import JobAutograde
+from .marks.feedback import WriteFeedback
+from .release.generate import Generate
 
 FOR_STUDENTS = {"fetch", "fetch_assignment", "fetch_feedback", "submit"}
 WITHOUT_COURSE = {"list", "validate", "update", "quickstart", "generate_config"}
@@ -41,12 +47,44 @@ def course_options(words: list[str]) -> list[str]:
     return [*others, f"--CourseDirectory.root={teachers_folder(course)}"]
 
 
+@cache
 def ignore_current_folder() -> None:
     """nbgrader loads settings and modules from there, and it may hold a student's files."""
     NbGrader.load_cwd_config = False
     NbGrader.init_syspath = lambda _: None
     initialize = NbGrader.initialize
     NbGrader.initialize = lambda app, argv=None: initialize(app, argv, str(Path.home()))
+
+
+def course_app(course: str, name: str) -> Any:
+    """With the settings that a command for that assignment has."""
+    os.umask(0o002)
+    ignore_current_folder()
+    settings = {"course_id": course, "root": teachers_folder(course)}
+    app = NbGrader()
+    app.initialize([f"--CourseDirectory.{key}={value}" for key, value in settings.items()])
+    app.coursedir.assignment_id = name
+    return app
+
+
+def use_own_classes() -> None:
+    """nbgrader has no settings for these."""
+    apps.autogradeapp.Autograde = JobAutograde
+    apps.generateassignmentapp.GenerateAssignment = Generate
+    apps.generatefeedbackapp.GenerateFeedback = WriteFeedback
+    start = dbapp.DbBaseApp.start
+
+    def start_recorded(app: Any) -> None:
+        RecordedBook.coursedir, dbapp.Gradebook = app.coursedir, RecordedBook
+        start(app)
+
+    dbapp.DbBaseApp.start = start_recorded
+    flags = {"even-late": ({"Collect": {"even_late": True}}, "Take the last, even if it is late.")}
+    apps.CollectApp.flags.update(flags)
+    flags = {
+        "anyway": ({"ReleaseAssignment": {"anyway": True}}, "Release it in spite of its trial.")
+    }
+    apps.ReleaseAssignmentApp.flags.update(flags)
 
 
 def main() -> None:
@@ -61,9 +99,7 @@ def main() -> None:
     except (Failure, OSError) as failure:
         sys.exit(f"error: {failure}")
     ignore_current_folder()
-    fit_gradebook()
-    # nbgrader has no setting for this class.
-    autogradeapp.Autograde = JobAutograde
+    use_own_classes()
     sys.argv = ["nbgrader", *words]
     try:
         nbgraderapp.main()

@@ -4,9 +4,6 @@ Assignments and feedback lie in the course's handouts, and submissions go to the
 As in nbgrader, a feedback file has a secret name, in a folder that students cannot list.
 """
 
-import glob
-import json
-import shutil
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +14,6 @@ from nbgrader.exchange import default
 from nbgrader.utils import ignore_patterns
 
 from . import student
-from .kernels import kernel_for, sandbox_kernels
 
 
 def root_of(course: str) -> str:
@@ -33,33 +29,8 @@ class InCourse(default.Exchange):
         return super().start()
 
 
-class ReleaseAssignment(InCourse, default.ExchangeReleaseAssignment):
-    def init_src(self) -> None:
-        super().init_src()
-        known, fixed = sandbox_kernels(), self.config.Execute.get("kernel_name")
-        for name in student.notebooks_in(Path(self.src_path)):
-            metadata = json.loads(Path(self.src_path, name).read_bytes())["metadata"]
-            if (kernel := fixed or kernel_for(metadata, self.coursedir.course_id)) not in known:
-                self.fail(
-                    f"Nothing was released: {name} has the kernel {kernel}, which grading does not "
-                    f"have. Save it with one of these: {', '.join(sorted(known))}"
-                )
-
-    def ensure_directory(self, path: str, mode: int) -> None:
-        if path != self.inbound_path:
-            super().ensure_directory(path, mode)
-
-
 class FetchAssignment(InCourse, default.ExchangeFetchAssignment):
     pass
-
-
-class ReleaseFeedback(InCourse, default.ExchangeReleaseFeedback):
-    def copy_files(self) -> None:
-        # The feedback has a copy of the student's files. nbgrader stops at a folder of such a name.
-        for folder in glob.glob(f"{self.src_path}/*.html/"):
-            shutil.rmtree(folder)
-        super().copy_files()
 
 
 class FetchFeedback(InCourse, default.ExchangeFetchFeedback):

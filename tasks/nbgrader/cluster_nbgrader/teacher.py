@@ -1,34 +1,34 @@
 """The requests of the hub's page "Class". The gate runs this as the teacher who asks."""
 
 import os
-from collections.abc import Callable
-from datetime import datetime
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from datetime import UTC, datetime, time
 from functools import partial
-from html import escape
 from pathlib import Path
 from typing import Any
 
-from cluster_os import submissions
 from cluster_os.hand_in import GROUPS, students_of
-from cluster_os.page_requests import Request, serve
+from cluster_os.page_requests import Request, confirm, serve
 from cluster_os.system import Failure
-from cluster_os.times import in_local_zone, parse_time, shown
-from nbgrader.api import Gradebook
+from cluster_os.times import in_local_zone, shown
 from nbgrader.coursedir import CourseDirectory
-from sqlalchemy import text
 from traitlets.config import Config, PyFileConfigLoader
 
-from . import book as gradebook
-from . import downloads, marking, runs, starter
-from .class_results import folder_of, results_of
-from .runs import NAME, name_of
-from .scratch import scratch_folder
-from .student import exchange_of, notebooks_in
+from . import runs
+from .book import deadlines, history, review
+from .book.names import NAME, checked, exchange_of
+from .book.results import Result, results_of
+from .book.students import add_students
+from .book.transaction import Book, folder_of, opened, teachers_folder
+from .marks import downloads, marking
+
+SHOWN_CHANGES = 200
 
 
 def course_directory(course: str) -> Any:
     """With the teachers' own settings, as the commands have it."""
-    root, config = gradebook.teachers_folder(course), Config()
+    root, config = teachers_folder(course), Config()
     if (root / "nbgrader_config.py").exists():
         try:
             config = PyFileConfigLoader("nbgrader_config.py", str(root)).load_config()
@@ -38,145 +38,185 @@ def course_directory(course: str) -> Any:
     return CourseDirectory(config=config)
 
 
-def typed_time(typed: str) -> datetime | None:
-    return gradebook.in_book(parse_time(typed)) if typed.strip() else None
+def row_of(result: Result, name: str, until: datetime | None) -> dict[str, object]:
+    keys = ("login", "state", "score", "notes", "is_late", "feedback")
+    others = {at: result.receipt(at) for at in sorted(result.works, reverse=True)}
+    return {key: getattr(result, key) for key in keys} | {
+        "name": name,
+        "receipt": result.receipt(result.at),
+        "extension": shown(until) if until else "",
+        "works": [
+            [str(at), text, bool(result.due and at > result.due)] for at, text in others.items()
+        ],
+    }
 
 
 class Teacher:
-    """Each public method is an action of the page."""
+    """Each public method is an action of the page. They import what only they need, as it is slow."""
 
-    def __init__(self, coursedir: Any, book: Any, request: Request) -> None:
-        self.coursedir, self.book, self.request = coursedir, book, request
-        self.course = request["course"]
+    def __init__(self, request: Request) -> None:
+        self.request, self.course = request, request["course"]
+        self.coursedir, self.ask = course_directory(self.course), partial(confirm, request)
 
-    def _folder(self, step: str, name: str) -> Path:
-        return folder_of(self.coursedir, step, ".", name)
+    def _source(self, name: str) -> Path:
+        return folder_of(self.coursedir, "source", ".", name)
 
-    def _entry(self) -> Any:
+    def _name(self) -> str:
         """A folder that a teacher has made by hand gets its row in the grade book here."""
-        if self._folder("source", name := name_of(self.request)).is_dir():
-            return self.book.update_or_create_assignment(name)
-        return gradebook.assignment_named(self.book, name)
+        name = checked(self.request["name"])
+        with opened(self.coursedir) as book:
+            is_new = not history.id_of(book, name) and self._source(name).is_dir()
+            has_moves = book.facts.get("moves")
+        if is_new or has_moves:
+            with opened(self.coursedir, is_writing=True) as book:
+                history.finish_moves(book)
+                if self._source(name).is_dir():
+                    book.update_or_create_assignment(name)
+        return name
 
-    def _entry_to_read(self) -> Any:
-        """In one transaction, as each statement outside one takes several round trips for its lock."""
-        entry = self._entry()
-        if self.book.engine.name == "sqlite":
-            self.book.db.execute(text("begin"))
-        return entry
+    @contextmanager
+    def _reading(self) -> Iterator[tuple[Book, Any]]:
+        name = self._name()
+        with opened(self.coursedir) as book:
+            yield book, book.assignment_named(name)
 
     def _summary(self, name: str, entry: Any) -> dict[str, object]:
         due = entry and entry.duedate
+        local = due and in_local_zone(due)
+        has_time = local and local.time() != time.max
         return {
             "name": name,
             "due": shown(due) if due else "",
-            "due_field": f"{in_local_zone(due):%Y-%m-%dT%H:%M:%S}".removesuffix(":00")
-            if due
-            else "",
+            "due_day": f"{local:%Y-%m-%d}" if local else "",
+            "due_time": f"{local:%H:%M:%S}".removesuffix(":00") if has_time else "",
             "points": entry.max_score if entry else 0,
             "is_released": (exchange_of(self.course) / "outbound" / name).is_dir(),
         }
 
+    def _typed_time(self) -> datetime | None:
+        day, hour = self.request["day"].strip(), self.request["time"].strip()
+        if hour and not day:
+            raise Failure("give a day too; for no deadline, leave both fields empty")
+        return deadlines.deadline_of(f"{day} {hour}")
+
     def assignments(self) -> list[dict[str, object]]:
-        entries = {each.name: each for each in self.book.assignments}
-        folders = [each.name for each in self._folder("source", "x").parent.glob("*/")]
-        names = dict.fromkeys([*entries, *sorted(folders)])
-        return [self._summary(name, entries.get(name)) for name in names if NAME.fullmatch(name)]
+        folders = [each.name for each in self._source("x").parent.glob("*/")]
+        with opened(self.coursedir) as book:
+            entries = {each.name: each for each in book.assignments}
+            names = dict.fromkeys([*entries, *sorted(folders)])
+            return [self._summary(e, entries.get(e)) for e in names if NAME.fullmatch(e)]
 
     def assignment(self) -> dict[str, object]:
-        entry = self._entry_to_read()
+        from .grading.released_tests import unreleased_files
+
         names = {each.pw_name: each.pw_gecos for each in students_of(self.course)}
-        rows = [
-            {key: getattr(each, key) for key in ("login", "state", "score", "notes", "is_late")}
-            | {
-                "name": names.get(each.login, ""),
-                "receipt": each.receipt or (shown(each.at) if each.at else ""),
-                "extension": shown(each.due) if each.due and each.due != entry.duedate else "",
+        with self._reading() as (book, entry):
+            source, extensions = self._source(entry.name), deadlines.extensions_of(book, entry)
+            results = results_of(book, entry).items()
+            page = self._summary(entry.name, entry) | {
+                "source": os.path.relpath(source, GROUPS / self.course),
+                "notebooks": sorted(each.name for each in source.glob("[!.]*.ipynb")),
+                "zone": f"{in_local_zone(entry.duedate or datetime.now(UTC)):%Z}",
+                "rows": [row_of(e, names.get(k, ""), extensions.get(k)) for k, e in results],
+                "questions": marking.questions(book, entry),
             }
-            for each in results_of(self.coursedir, self.book, entry).values()
-        ]
-        source = self._folder("source", entry.name)
-        return self._summary(entry.name, entry) | {
-            "source": os.path.relpath(source, GROUPS / self.course),
-            "notebooks": notebooks_in(source),
-            "zone": f"{in_local_zone(entry.duedate or datetime.now()):%Z}",
-            "rows": rows,
-            "questions": marking.questions(self.coursedir, self.book, entry),
-            "run": runs.progress(self.request),
-        }
+        unreleased = unreleased_files(self.coursedir, self.request["name"])
+        return page | {"unreleased": unreleased, "run": runs.progress(self.request)}
 
     def create(self) -> list[str]:
-        """From a folder in the teacher's home, or else from the starter notebook."""
-        name = name_of(self.request)
-        if (target := self._folder("source", name)).exists():
-            raise Failure(f"the assignment {name} exists")
-        files, skipped = {f"{name}.ipynb": starter.NOTEBOOK.encode()}, list[str]()
-        if folder := self.request["folder"].strip():
-            files, skipped = submissions.gather(Path.home() / folder)
-            if not any(each.endswith(".ipynb") and "/" not in each for each in files):
-                raise Failure(f"{folder} has no notebook")
-        with scratch_folder(self.coursedir.root) as scratch:
-            for path, content in files.items():
-                (scratch / name / path).parent.mkdir(parents=True, exist_ok=True)
-                (scratch / name / path).write_bytes(content)
-            target.parent.mkdir(parents=True, exist_ok=True)
-            (scratch / name).rename(target)
-        return [f"{name} is created.", *(f"Left out {each}" for each in skipped)]
+        from .release.lifecycle import create
+
+        with opened(self.coursedir) as book:
+            return create(book, self.request["name"], self.request["folder"])
 
     def preview(self) -> str:
-        """It changes neither the grade book nor the release."""
-        from . import render
+        from .release.preview import preview
 
-        name, parts = name_of(self.request), []
-        with scratch_folder(self.coursedir.root) as scratch:
-            option = f"--CourseDirectory.release_directory={scratch.name}"
-            warnings = runs.run_now(self.course, name, "generate_assignment", "--no-db", option)
-            parts += [render.plain(each, "error") for each in warnings]
-            folder = Path(self.coursedir.format_path(scratch.name, ".", name))
-            for file in notebooks_in(folder):
-                cells, notebook = marking.cells_of(folder / file)
-                parts.append(f"<header>{escape(file)}</header>")
-                parts += [render.cell_html(e, folder, render.language_of(notebook)) for e in cells]
-        return render.document(name, "".join(parts))
+        return preview(self.course, checked(self.request["name"]))
 
     def deadline(self) -> list[str]:
-        gradebook.move_deadline(self.book, self._entry(), due := typed_time(self.request["due"]))
-        return [f"The deadline is {shown(due)}." if due else "There is no deadline."]
+        name, due = self._name(), self._typed_time()
+        with review.reviewed(self.coursedir, "deadline", name, self.ask) as change:
+            deadlines.move_deadline(change, change.book.assignment_named(name), due)
+        return change.lines[:1]
 
     def extension(self) -> list[str]:
-        entry, student = self._entry(), self.request["student"]
+        name, student, until = self._name(), self.request["student"], self._typed_time()
         if student not in [each.pw_name for each in students_of(self.course)]:
             raise Failure(f"{student} is not a student of {self.course}")
-        if not entry.notebooks:
-            raise Failure("release the assignment first")
-        gradebook.add_students(self.book)
-        gradebook.extend(self.book, entry.name, student, due := typed_time(self.request["due"]))
-        return [f"{student} has until {shown(due)}." if due else f"{student} has no extension."]
+        with opened(self.coursedir, is_writing=True) as book:
+            add_students(book)
+        with review.reviewed(self.coursedir, "extension", name, self.ask, student) as change:
+            deadlines.extend(change, change.book.assignment_named(name), student, until)
+        return change.lines[:1]
 
-    def release(self) -> list[str]:
-        name = name_of(self.request)
-        warnings = runs.run_now(self.course, name, "generate_assignment", "--force")
-        warnings += runs.run_now(self.course, name, "release_assignment", "--force")
-        return [f"{name} is released.", *warnings]
+    def _manage(self, act: Callable[..., None], *words: str) -> list[str]:
+        name = self._name()
+        if (runs.progress(self.request) or {}).get("state") == "running":
+            raise Failure(f"work on {name} is running; wait until it has ended")
+        with history.changing(self.coursedir, act.__name__, name) as change:
+            act(change, change.book.assignment_named(name), *words)
+            self.ask(change.lines[1:])
+        runs.log_of(self.request).unlink(missing_ok=True)
+        return change.lines[:1]
+
+    def rename(self) -> list[str]:
+        from .release.lifecycle import rename
+
+        return self._manage(rename, self.request["new"])
+
+    def withdraw(self) -> list[str]:
+        from .release.lifecycle import withdraw
+
+        return self._manage(withdraw)
+
+    def delete(self) -> list[str]:
+        from .release.lifecycle import delete
+
+        return self._manage(delete)
+
+    def history(self) -> dict[str, object]:
+        """Of the course, or of the assignment `name`; from before the change `before`."""
+        before = self.request["before"]
+        with opened(self.coursedir) as book:
+            own = history.id_of(book, self.request["name"])
+            values = [int(before[:18]) if before.isdecimal() else 2**62, own]
+            where = "id < ? and ? in ('', assignment_id)"
+            found = history.entries(book, where, values, SHOWN_CHANGES)
+        for each in found:
+            each["at"] = shown(datetime.fromtimestamp(int(each["at"]), UTC))
+        return {"changes": found, "next": found[-1]["id"] if len(found) == SHOWN_CHANGES else ""}
+
+    def undo(self) -> list[str]:
+        number = self.request["change"]
+        return review.undo(self.coursedir, int(number[:18]) if number.isdecimal() else 0, self.ask)
 
     def answers(self) -> dict[str, Any]:
-        return marking.answers(self.coursedir, self.book, self._entry_to_read(), self.request)
+        with self._reading() as (book, entry):
+            return marking.answers(book, entry, self.request)
+
+    def graded(self) -> str:
+        with self._reading() as (book, entry):
+            return marking.whole_notebook(book, entry, self.request)
 
     def mark(self) -> dict[str, Any]:
-        return marking.save(self.book, self.request)
+        name, student = checked(self.request["name"]), self.request["student"]
+        with history.changing(self.coursedir, "mark", name, student) as change:
+            return marking.save(change, self.request)
 
     def marks(self) -> str:
-        gradebook.add_students(self.book)
-        return downloads.table(self.coursedir, self.book, self.request["form"])
+        with opened(self.coursedir, is_writing=True) as book:
+            add_students(book)
+        with opened(self.coursedir) as book:
+            return downloads.table(book, self.request["form"])
 
 
-def act(method: Callable[[Teacher], object], request: Request) -> object:
-    coursedir = course_directory(request["course"])
-    with Gradebook(coursedir.db_url, coursedir.course_id) as book:
-        return method(Teacher(coursedir, book, request))
+ACTIONS: dict[str, Callable[[Request], object]] = {
+    name: partial(lambda method, request: method(Teacher(request)), each)
+    for name, each in vars(Teacher).items()
+    if not name.startswith("_")
+}
 
 
 def main() -> None:
-    gradebook.fit_gradebook()
-    methods = {name: each for name, each in vars(Teacher).items() if not name.startswith("_")}
-    serve({name: partial(act, each) for name, each in methods.items()})
+    serve(ACTIONS)

@@ -6,7 +6,8 @@ from typing import Any
 from cluster_os.hand_in import write_csv
 from nbgrader.plugins import ExportPlugin
 
-from .book import add_students
+from ..book.students import add_students
+from ..book.transaction import opened
 from .downloads import details
 
 
@@ -15,12 +16,13 @@ def chosen(entries: list[Any], key: str, wanted: list[object]) -> list[Any]:
 
 
 class SafeCsv(ExportPlugin):
-    def export(self, gradebook: Any) -> None:
+    def export(self, _: Any) -> None:
         coursedir = self.parent.coursedir
-        add_students(gradebook)
-        assignments = chosen(gradebook.assignments, "name", self.assignment)
-        students = chosen(gradebook.students, "id", self.student)
+        with opened(coursedir, is_writing=True) as book:
+            add_students(book)
+        with opened(coursedir) as book:
+            assignments = chosen(book.assignments, "name", self.assignment)
+            rows = details(book, assignments, chosen(book.students, "id", self.student))
         # Not in the current folder, which the class may be able to read.
-        to = Path(self.to or Path(coursedir.root, "grades.csv"))
-        write_csv(to, details(coursedir, gradebook, assignments, students))
+        write_csv(to := Path(self.to or Path(coursedir.root, "grades.csv")), rows)
         self.log.info("Exported the grades to %s", to)

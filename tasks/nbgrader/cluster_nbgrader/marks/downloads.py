@@ -4,9 +4,9 @@ from typing import Any
 
 from cluster_os.hand_in import csv_text, students_of
 from cluster_os.system import Failure
-from nbgrader.api import MissingEntry
 
-from .class_results import MARKED, NOT_HANDED_IN, Result, results_of
+from ..book.results import MARKED, Result, results_of
+from ..book.transaction import Book
 
 # Those of nbgrader, and three more.
 COLUMNS = """assignment duedate timestamp student_id last_name first_name email raw_score
@@ -14,25 +14,21 @@ late_submission_penalty score max_score seconds_late status student_number""".sp
 Row = list[object]
 
 
-def row_of(book: Any, assignment: Any, student: Any, result: Result | None) -> Row:
-    try:
-        work = book.find_submission(assignment.name, student.id)
-        at, late_s = work.timestamp, work.total_seconds_late
-        score, penalty = work.score, work.late_submission_penalty
-    except MissingEntry:
-        at, late_s, score, penalty = None, None, 0.0, 0.0
+def row_of(assignment: Any, student: Any, result: Result | None) -> Row:
+    result = result or Result(student.id, assignment.duedate, assignment.max_score, {})
+    at, due, score = result.at, result.due, result.score or 0.0
+    late_s = at and (max(0, (at - due).total_seconds()) if due else 0)
     person = [student.id, student.last_name, student.first_name, student.email]
-    scores = [score, penalty, max(0.0, score - penalty), assignment.max_score]
-    more = [late_s, result.state if result else NOT_HANDED_IN, student.lms_user_id]
-    return [assignment.name, assignment.duedate, at, *person, *scores, *more]
+    scores = [score + result.penalty, result.penalty, score, result.max_score]
+    return [assignment.name, due, at, *person, *scores, late_s, result.state, student.lms_user_id]
 
 
-def details(coursedir: Any, book: Any, assignments: list[Any], students: list[Any]) -> list[Row]:
+def details(book: Book, assignments: list[Any], students: list[Any]) -> list[Row]:
     """A row for each student and assignment."""
     rows: list[Row] = [list(COLUMNS)]
     for assignment in assignments:
-        results = results_of(coursedir, book, assignment)
-        rows += [row_of(book, assignment, each, results.get(each.id)) for each in students]
+        results = results_of(book, assignment)
+        rows += [row_of(assignment, each, results.get(each.id)) for each in students]
     return rows
 
 
@@ -41,14 +37,14 @@ def final_score(result: Result | None) -> float | None:
     return round(result.score or 0, 2) if result and result.state == MARKED else None
 
 
-def table(coursedir: Any, book: Any, form: str) -> str:
+def table(book: Book, form: str) -> str:
     assignments = [each for each in book.assignments if each.notebooks]
     if form == "details":
-        return csv_text(details(coursedir, book, assignments, book.students))
+        return csv_text(details(book, assignments, book.students))
     names = [each.name for each in assignments]
-    results = [results_of(coursedir, book, each) for each in assignments]
+    results = [results_of(book, each) for each in assignments]
     # Moodle refuses the whole file for a person who is not in its course.
-    present = {each.pw_name for each in students_of(coursedir.course_id)}
+    present = {each.pw_name for each in students_of(book.course_id)}
     rows: list[Row]
     if form == "moodle":
         rows = [["Full name", "Username", "Email address", "ID number", *names]]

@@ -8,8 +8,8 @@ from typing import Any
 from nbconvert.exporters import Exporter, HTMLExporter
 from nbgrader.api import Gradebook
 
-from . import render
-from .class_results import NOT_MARKED
+from .. import render
+from ..book.results import NOT_MARKED
 
 
 def graded_html(cell: Any, body: str, folder: Path, unmarked: set[str]) -> str:

@@ -35,7 +35,3 @@ def fill_outputs(cells: list[Any], task: Path) -> bool:
                 cell.outputs = [new_output("error", ename="NotRun", evalue="", traceback=[NOT_RUN])]
                 is_complete = False
     return is_complete
-
-
-def has_timed_out(cells: list[Any]) -> bool:
-    return any(each.get("ename") == "CellTimeoutError" for cell in cells for each in cell.outputs)

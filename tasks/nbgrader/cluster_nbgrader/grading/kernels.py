@@ -4,8 +4,6 @@ import getpass
 from pathlib import Path
 from typing import Any
 
-from nbgrader.preprocessors import NbGraderPreprocessor
-
 # nbgrader's own Python, which has no scientific packages.
 MINIMAL = "python3"
 PREFIX = "cluster-os-"
@@ -25,27 +23,11 @@ def kernel_for(metadata: Any, course: str) -> str:
     name = str(spec.get("name", MINIMAL))
     language = str(spec.get("language", "python")).lower()
     choices = [name]
-    if name == MINIMAL:
-        # JupyterLab opens such a notebook with the course's kernel too.
-        choices = [PREFIX + course, name]
+    if name == MINIMAL and spec.get("display_name") != "Python (minimal)":
+        # JupyterLab opens such a notebook with that kernel too.
+        choices = [PREFIX + course, f"{PREFIX}science", name]
     elif language == "python" and not name.startswith(PREFIX):
         choices += [PREFIX + course, f"{PREFIX}science", MINIMAL]
     elif language == "r" and not name.startswith(PREFIX):
         choices += [f"{PREFIX}-r-{course}"]
     return next((each for each in choices if each in known), name)
-
-
-class ChooseKernel(NbGraderPreprocessor):
-    """A step of generate_assignment, so that students and grading use the same kernel."""
-
-    def preprocess(self, notebook: Any, resources: Any) -> tuple[Any, Any]:
-        spec, name = notebook.metadata.get("kernelspec", {}), resources["unique_key"]
-        chosen = kernel_for(notebook.metadata, self.config.CourseDirectory.course_id)
-        if chosen not in sandbox_kernels():
-            self.log.warning("%s has the kernel %s, which grading does not have", name, chosen)
-        elif chosen != spec.get("name", MINIMAL):
-            if spec.get("name", MINIMAL) != MINIMAL:
-                self.log.warning("%s has the kernel %s; it gets %s", name, spec["name"], chosen)
-            shown = chosen.removeprefix(PREFIX)
-            notebook.metadata["kernelspec"] = {**spec, "name": chosen, "display_name": shown}
-        return notebook, resources

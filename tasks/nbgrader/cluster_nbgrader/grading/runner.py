@@ -9,7 +9,7 @@ import runpy
 import shutil
 from pathlib import Path
 
-runpy.run_path(str(Path(__file__).with_name("quick_start.py")))["skip_package_imports"]()
+runpy.run_path(str(Path(__file__).parents[1] / "quick_start.py"))["skip_package_imports"]()
 from jupyter_client.kernelspec import get_kernel_spec  # noqa: E402
 from nbformat.v4 import new_code_cell, new_notebook  # noqa: E402
 from nbgrader.preprocessors import Execute, LimitOutput  # noqa: E402

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from nbgrader.converters import NbGraderException
+from cluster_os.system import Failure
 from nbgrader.preprocessors import Execute
 from traitlets import Integer, List, Unicode
 from traitlets.config import LoggingConfigurable
@@ -56,15 +56,14 @@ class GradingJobs(LoggingConfigurable):
 
     def run(self) -> None:
         if self.count > MAX_TASKS:
-            self.log.error("More than %d notebooks; choose some with --student 'a*'", MAX_TASKS)
-            raise NbGraderException
+            raise Failure(f"more than {MAX_TASKS} notebooks; choose some with --student 'a*'")
         name = f"nbgrader-{self.folder.name}"
         options = ["--mem=1G", f"--time={self.seconds // 60 + 3}"]
         if self.features:
             options.append(f"--constraint={'&'.join(sorted(self.features))}")
         options += self.sbatch_options
         options += [f"--array=0-{self.count - 1}", f"--job-name={name}", "--output=/dev/null"]
-        script = [HERE.parent / "grade-job", self.folder, HERE / "runner.py", self.seconds]
+        script = [HERE.parents[1] / "grade-job", self.folder, HERE / "runner.py", self.seconds]
         with subprocess.Popen(["sbatch", "--wait", *options, *map(str, script)]) as sbatch:
             try:
                 self.wait(sbatch)

@@ -1,0 +1,1 @@
+"""The grade book: its transactions, its history, deadlines, and each student's result."""

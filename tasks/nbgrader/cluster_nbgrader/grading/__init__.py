@@ -1,0 +1,1 @@
+"""From the work that was handed in to its scores."""

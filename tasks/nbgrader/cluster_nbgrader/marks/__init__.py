@@ -1,0 +1,1 @@
+"""Marks by hand, feedback and downloads."""

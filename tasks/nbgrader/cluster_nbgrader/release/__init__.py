@@ -1,0 +1,1 @@
+"""From a teacher's notebooks to what students get."""
