@@ -53,7 +53,7 @@ def grade(app: Any, request: Request) -> list[str]:
         elif request["run"] == "grade-latest":
             choose_latest(change)
         results = list(results_of(change.book, entry, student).values())
-        lines = regraded(results, bool(request.get("again")))
+        lines = change.lines[1:] + regraded(results, bool(request.get("again")))
         if files := unreleased_files(top, name):
             cure = 'To grade with your changes, cancel and press "Release again"'
             lines.append(f"You have changed {', '.join(files)} since the release. {cure}.")

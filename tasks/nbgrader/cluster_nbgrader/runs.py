@@ -70,12 +70,13 @@ def progress(request: Request) -> dict[str, object] | None:
     path = log_of(request)
     with suppress(FileNotFoundError), path.open() as file:
         is_running = not try_lock(file, fcntl.LOCK_SH)
-        lines, outcome = tidy(read_text(path)), {"state": "interrupted"}
+        lines = tidy(read_text(path))
+        outcome: dict[str, object] = {"state": "interrupted"}
         if lines and lines[-1].startswith(OUTCOME):
             with suppress(ValueError):
                 outcome = json.loads(lines.pop().removeprefix(OUTCOME))
-        shown = {"lines": lines[-SHOWN_LINES:] or ["Starting"]}
-        return ({"state": "running"} if is_running else outcome) | shown
+        outcome = {"state": "running"} if is_running else outcome
+        return outcome | {"lines": lines[-SHOWN_LINES:] or ["Starting"]}
     return None
 
 

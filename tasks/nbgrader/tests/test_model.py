@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
-from hypothesis import settings
+from hypothesis import Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
@@ -217,6 +217,7 @@ class Term(RuleBasedStateMachine):
 
 
 test_the_marks_equal_a_model = Term.TestCase
+# Shrinking a failure would take minutes.
 Term.TestCase.settings = settings(
-    max_examples=int(os.environ.get("COUNT") or 4), stateful_step_count=20
+    max_examples=int(os.environ.get("COUNT") or 4), stateful_step_count=20, phases=[Phase.generate]
 )

@@ -114,7 +114,8 @@ def result_of(book: Book, assignment: Any, login: str, row: Any, works: list[Wor
     # A teacher may have put it there.
     times = {*result.works, book.coursedir.get_existing_timestamp(collected)} - {None}
     choice = book.facts.get("choice", assignment.id, login)
-    result.at = result.counts_at = work_that_counts(times, due, grading and row.timestamp, choice)
+    graded = row.timestamp if grading else None
+    result.at = result.counts_at = work_that_counts(times, due, graded, choice)
     if grading:
         result.at, result.penalty = row.timestamp, min(row.score, row.late_submission_penalty)
         result.score = row.score - result.penalty

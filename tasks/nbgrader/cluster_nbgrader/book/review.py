@@ -10,7 +10,7 @@ from nbgrader.api import MissingEntry
 from . import history
 from .cells import settle_marks
 from .deadlines import settle_extensions
-from .facts import HISTORY
+from .facts import FACTS, HISTORY
 from .history import Change, changing
 from .results import Result, affected, results_of
 from .transaction import Book, opened
@@ -18,7 +18,7 @@ from .transaction import Book, opened
 # Gets the consequences. The page's raises a question; a command's prints them.
 Ask = Callable[[list[str]], None]
 MOVED_LATER = f"""select 1 from {HISTORY} h where id > ? and assignment_id = ? and moves != '[]'
-    and kind != 'undo' and not exists (select 1 from {history.FACTS} where id = 'undone/' || h.id)"""
+    and kind != 'undo' and not exists (select 1 from {FACTS} where id = 'undone/' || h.id)"""
 
 
 def results_named(book: Book, name: str, student: str) -> dict[str, Result]:

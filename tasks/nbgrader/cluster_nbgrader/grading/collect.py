@@ -29,6 +29,11 @@ def choose(change: Change, assignment: Any, result: Result, at: datetime) -> Non
     if at != result.counts_at:
         choice = {"at": str(at), "until": str(max([at, *result.works, result.at or at]))}
         change.book.facts.put(choice, "choice", assignment.id, result.login)
+        if result.counts_at and result.counts_at > at:
+            passed = result.receipt(result.counts_at)
+            change.lines.append(f"{result.login}: the newer work of {passed} does not count.")
+        elif result.score is not None and at == result.at:
+            change.lines.append(f"{result.login}: the graded work counts again.")
 
 
 def choose_latest(change: Change, logins: str = "*") -> None:

@@ -80,7 +80,7 @@ def drop_copies(entries: list[Entry], template: Template, remarks: list[str]) ->
     for wanted in template.cells:
         copies = [each for each in entries if each.wanted is wanted]
         written = [each for each in copies if wanted.is_answer and not each.is_untouched]
-        kept = (written or copies[:1] or [None])[-1]
+        kept = written[-1] if written else next(iter(copies), None)
         for each in (e for e in copies if e is not kept):
             each.wanted, each.is_added = None, True
             if each.is_untouched:

@@ -32,7 +32,7 @@ def for_each_cell(notebook: Any, check: Callable[[Any], None]) -> None:
 
 def check_cells(notebook: Any, converter: Any) -> None:
     """It also upgrades the metadata of an older nbgrader."""
-    validator, names = MetadataValidator(), set()
+    validator, names = MetadataValidator(), set[str]()
 
     def check(cell: Any) -> None:
         try:
