@@ -1,4 +1,4 @@
-// Installs the group `dev` of pyproject.toml for the Python of .python-version, in the shared cache.
+// Installs a group of pyproject.toml for the Python of .python-version, in the shared cache.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cached } from '../tooling/cache.ts'
@@ -8,11 +8,11 @@ import { ROOT } from '../tooling/paths.ts'
 export const PYTHON = `python${readFileSync(join(ROOT, '.python-version'), 'utf8').trim()}`
 
 /** Returns the folder for PYTHONPATH. */
-export function ensurePythonTools(): Promise<string> {
+export function ensurePythonTools(group = 'dev'): Promise<string> {
   const project = join(ROOT, 'pyproject.toml')
   const pins = readFileSync(project, 'utf8').match(/[\w-]+==[\w.]+/g)
-  const options = ['--quiet', '--root-user-action=ignore', '--group', `${project}:dev`]
-  return cached('python-tools', [pins, PYTHON], async (folder) => {
+  const options = ['--quiet', '--root-user-action=ignore', '--group', `${project}:${group}`]
+  return cached('python-tools', [pins, group, PYTHON], async (folder) => {
     await $`${PYTHON} -m pip install ${options} --target ${folder}`
   })
 }

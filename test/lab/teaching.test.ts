@@ -7,7 +7,7 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { linksOf } from './acceptance/students.ts'
 import { DEADLINE_MS } from './agents.ts'
 import { openBrowser } from './browser.ts'
-import { create, download, enter, link, press, row, runToEnd, setDeadline } from './course/pages.ts'
+import { create, download, enter, extend, link, press, row, runToEnd, setDeadline } from './course/pages.ts'
 import { refusal } from './course/people.ts'
 import { addChemistry, copySample, GUIDE, handIn, ROOT, THIRTY } from './course/thirty.ts'
 import { untilThere } from './wait.ts'
@@ -74,11 +74,11 @@ test('a kernel that grading lacks stops the release, and an unknown Python is re
       `sed -i 's/"name": "${from}"/"name": "${to}"/' ${ROOT}/source/ps1/problem2.ipynb`,
     )
   await rename('python', 'cluster-os-gone')
-  assert.match(await press(marie, 'Release'), /Nothing was released: problem2.* cluster-os-gone/)
+  assert.match(await runToEnd(marie, 'Release'), /an error.* problem2.* cluster-os-gone/)
   await rename('cluster-os-gone', 'python')
   assert.match(
-    await press(marie, 'Release'),
-    /is released[^]*problem1 has the kernel python; it gets/,
+    await runToEnd(marie, 'Release'),
+    /is released[^]*problem1.ipynb has the kernel python; it gets/,
   )
 })
 
@@ -97,22 +97,19 @@ test('deadlines mean what they say, also across a change of the clocks', async (
   ]) {
     const shown = await add(text)
     assert.match(shown, /deadline of ps1 is Sat 31 Jan 2099 18:00 CET/, text)
-    assert.doesNotMatch(shown, /no time zone/)
   }
-  assert.match(await add('2099-07-01 18:00'), /no time zone[^]*01 Jul 2099 20:00 CEST/)
+  assert.match(await add('2099-07-01 18:00'), /01 Jul 2099 18:00 CEST/)
   const wrong = "nbgrader db assignment add ps1 --duedate '2099-01-31 18:00 Europe/Berln'"
   assert.match(await refusal(lab, 'marie', wrong), /^error: the time zone Europe\/Berln/m)
   await marie.goto(PAGE)
-  assert.equal(await marie.getByLabel('Deadline').inputValue(), '2099-07-01T20:00')
+  assert.equal(await marie.locator('[name=time]').first().inputValue(), '18:00')
   assert.match(await setDeadline(marie, '2099-03-29T02:30'), /clocks go forward/)
   assert.match(await setDeadline(marie, '2020-03-28T18:00'), /28 Mar 2020 18:00 CET/)
   assert.match(await lab.as('marie', 'nbgrader db assignment list'), /2020-03-28 17:00:00/)
 })
 
 test('an extension keeps its date when the deadline moves, and only its student sees it', async () => {
-  await marie.getByLabel('Extension for').selectOption('c01')
-  await marie.getByLabel('Until').fill('2099-07-01T18:00')
-  assert.match(await press(marie, 'Set extension'), /c01 has until Wed 01 Jul 2099 18:00 CEST/)
+  assert.match(await extend(marie, 'c01', '2099-07-01T18:00'), /c01 has until Wed 01 Jul 2099 18:00 CEST/)
   await setDeadline(marie, '2020-01-01T12:00')
   assert.match(await result('c01'), /not handed in[^]*extension until Wed 01 Jul 2099 18:00 CEST/)
   for (const [student, due] of [
@@ -159,7 +156,7 @@ test('a run that is killed says so, and the next one grades all thirty as the gu
   await press(marie, 'Collect and grade')
   await untilThere(
     lab.node,
-    `grep 'results are saved' ${ROOT}/logs/ps1.log || ! tail -1 ${ROOT}/logs/ps1.log >&2`,
+    `grep 'results are saved' ${ROOT}/logs/ps1.v2.log || ! tail -1 ${ROOT}/logs/ps1.v2.log >&2`,
   )
   for (const node of lab.nodes) await node.sh("systemctl kill -s KILL 'cluster-os-course-*'")
   await marie.getByText('The last run was interrupted').waitFor()
@@ -169,7 +166,7 @@ test('a run that is killed says so, and the next one grades all thirty as the gu
   assert.match(await runToEnd(irene, 'Collect and grade'), /has finished[^]*Graded 30 of 30/)
   assert.match(await result('c00'), /not marked yet\s+late\s+1\.5 of 13/)
   assert.match(await row(marie, 'c01').innerText(), /not marked yet\s+3 of 13/)
-  assert.match(await row(marie, 'c04').innerText(), /a cell of problem1 timed out/)
+  assert.match(await row(marie, 'c04').innerText(), /cell sum_of_squares_application timed out/)
   assert.match(await row(marie, 'c30').innerText(), /not handed in/)
 })
 
@@ -234,7 +231,8 @@ test('grading again keeps the marks, and flags only that of changed work', async
   )
   assert.match(log, /ps1, c01: 3\.5 of 13, not marked yet$/m)
   assert.ok(log.split('\n').length < 20, log)
-  assert.match(await runToEnd(marie, 'Collect and grade'), /Graded 1 of 1/)
+  await row(marie, 'c03').locator('summary').click()
+  assert.match(await runToEnd(marie, 'Grade this: c03 2'), /replaces that of[^]*Graded 1 of 1/)
   await marie.goto(markingOf(QUESTION))
   assert.equal(await row(marie, 'c01').locator('output').innerText(), 'Saved')
   assert.match(await row(marie, 'c03').locator('output').innerText(), /given to earlier work/)
@@ -268,12 +266,15 @@ test("a student and another course's teacher are refused every route of a teache
     PAGE,
     `${PAGE}/preview`,
     `${PAGE}/progress`,
+    `${PAGE}/graded?notebook=problem1&student=c01`,
+    `${CLASS}/history`,
     markingOf(QUESTION),
     ...['moodle', 'canvas', 'details'].map((each) => `${CLASS}/marks/${each}.csv`),
   ]
   const posts = [
     ...['publish', 'create', 'link', 'stop'].map((action) => [CLASS, action]),
-    ...['deadline', 'extension', 'release', 'run'].map((action) => [PAGE, action]),
+    ...['deadline', 'extension', 'rename', 'withdraw', 'delete', 'run'].map((e) => [PAGE, e]),
+    [`${CLASS}/history`, 'undo'],
     [`${PAGE}/mark`, ''],
   ]
   for (const user of ['c00', 'emmy']) {

@@ -72,9 +72,9 @@ def for_teacher(teacher: Account, request: dict[str, str]) -> Any:
     return ask(teacher, [of_nbgrader("launch"), "--page"], request)
 
 
-def deadlines(student: Account, course: str) -> dict[str, float]:
-    """They are in the grade book, which only the teachers' group can read."""
-    request = json.dumps({"action": "deadlines", "course": course, "student": student.pw_name})
+def standing(student: Account, course: str) -> dict[str, Any]:
+    """Deadlines are in the grade book, which only the teachers' group can read."""
+    request = json.dumps({"action": "standing", "course": course, "student": student.pw_name})
     teachers, members = (grp.getgrnam(each).gr_gid for each in (course + TEACHERS, course))
     rights: dict[str, Any] = {
         "user": NOBODY,
@@ -94,10 +94,10 @@ def course_page(student: Account, request: dict[str, str]) -> dict[str, Any]:
     if NBGRADER.exists():
         program = [of_nbgrader("student-page")]
         page["assignments"] = ask(student, program, request | {"action": "assignments"})
-    due = deadlines(student, course) if page["assignments"] else {}
+    own = standing(student, course) if page["assignments"] else {}
     for each in page["assignments"]:
-        each["due_at"] = at = due.get(each["name"])
-        each["due"] = at and shown(datetime.fromtimestamp(at, UTC))
+        each.update(own.get(each["name"], {"due_at": None}))
+        each["due"] = (at := each["due_at"]) and shown(datetime.fromtimestamp(at, UTC))
     return dict(page)
 
 

@@ -185,6 +185,15 @@ def outbound_of(course: str) -> Path:
     return hand_in.GROUPS / course / "handouts/.nbgrader" / course / "outbound"
 
 
+def names_file(course: str) -> Path:
+    return outbound_of(course).with_name("names-v1.json")
+
+
+def present_names(course: str) -> dict[str, str]:
+    """Of renamed assignments, by each former name. Receipts and students' folders keep those."""
+    return dict(read_json(names_file(course)) or {})
+
+
 def repetition(course: str, name: str, files: dict[str, bytes]) -> list[str]:
     """A warning if the last submission has the same files: the changes may not be saved."""
     own = folder_for(course, pwd.getpwuid(os.getuid()), is_own=True)
@@ -215,6 +224,7 @@ def submit_path(
         if (hand_in.GROUPS / course).is_relative_to(source.resolve()):
             raise Failure(f"{source.name} is the course's shared folder; name your own work")
         check_name(name := source.name if source.is_dir() else source.stem)
+        name = present_names(course).get(name, name)
         is_assignment = (released := outbound_of(course) / name).is_dir()
         own = [source / each for each in OF_NBGRADER if is_assignment]
         files, skipped = gather(source, lambda path: path in own or is_ignored(path))

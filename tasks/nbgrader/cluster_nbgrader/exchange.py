@@ -14,10 +14,11 @@ from nbgrader.exchange import default
 from nbgrader.utils import ignore_patterns
 
 from . import student
+from .book.names import exchange_of
 
 
 def root_of(course: str) -> str:
-    return str(student.exchange_of(course).parent)
+    return str(exchange_of(course).parent)
 
 
 class InCourse(default.Exchange):

@@ -10,6 +10,7 @@ from typing import Any
 
 from cluster_os.hand_in import GROUPS, students_of
 from cluster_os.page_requests import Request, confirm, serve
+from cluster_os.submissions import outbound_of
 from cluster_os.system import Failure
 from cluster_os.times import in_local_zone, shown
 from nbgrader.coursedir import CourseDirectory
@@ -17,7 +18,7 @@ from traitlets.config import Config, PyFileConfigLoader
 
 from . import runs
 from .book import deadlines, history, review
-from .book.names import NAME, checked, exchange_of
+from .book.names import NAME, checked
 from .book.results import Result, results_of
 from .book.students import add_students
 from .book.transaction import Book, folder_of, opened, teachers_folder
@@ -90,7 +91,7 @@ class Teacher:
             "due_day": f"{local:%Y-%m-%d}" if local else "",
             "due_time": f"{local:%H:%M:%S}".removesuffix(":00") if has_time else "",
             "points": entry.max_score if entry else 0,
-            "is_released": (exchange_of(self.course) / "outbound" / name).is_dir(),
+            "is_released": (outbound_of(self.course) / name).is_dir(),
         }
 
     def _typed_time(self) -> datetime | None:

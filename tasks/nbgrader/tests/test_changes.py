@@ -5,7 +5,7 @@ import sys
 import pytest
 from cluster_os.system import Failure
 
-from .course import WRONG
+from .course import WRONG, student
 
 LATE = "2027-01-25 12:00"
 
@@ -178,3 +178,21 @@ def test_after_a_crash_the_next_request_finishes_the_moves(marked, monkeypatch):
             marked.do("rename", new="ps2")
     marked.name = "ps2"
     assert marked.result("lise") == (1, "marked") and (marked.outbound / "ps2").is_dir()
+
+
+def test_a_student_keeps_their_folder_and_feedback_through_a_new_name(marked, monkeypatch):
+    asked = {"course": "physics", "name": "ps1", "student": "lise"}
+    assert student.fetch(asked) == "physics/ps1"
+    marked.do("feedback")
+    marked.do("rename", new="ps2")
+    top = marked.root.parent
+    monkeypatch.setattr(student.submissions, "folder_for", lambda *_, **__: top / "submissions/lise@1000")
+    assert student.fetch(asked | {"name": "ps2"}) == "physics/ps1"
+    assert student.list_assignments(asked) == [
+        {"name": "ps2", "names": ["ps2", "ps1"], "is_fetched": True, "feedback": ["p"]}
+    ]
+    assert not student.standing(asked)["ps2"]["is_stale"]
+    marked.name = "ps2"
+    monkeypatch.undo()
+    marked.mark("lise", 2)
+    assert student.standing(asked)["ps2"]["is_stale"]

@@ -53,13 +53,13 @@ async function publishHandout(lab: ServicesLab, teacher: Page): Promise<string> 
 
 async function release(teacher: Page): Promise<void> {
   await create(teacher, 'ps1')
-  assert.match(await setDeadline(teacher, '2099-07-01T18:00'), /is Wed 01 Jul 2099 18:00 /)
+  assert.match(await setDeadline(teacher, '2099-07-01T18:00'), /ps1 is Wed 01 Jul 2099 18:00 /)
   await link(teacher, "Preview the students' version").click()
   const preview = await teacher.innerText('body')
   assert.match(preview, /YOUR CODE HERE[^]*YOUR ANSWER HERE/)
   assert.doesNotMatch(preview, /x \* x|square\(-3\)|Equal signs/)
   await teacher.goto(PAGE)
-  assert.match(await press(teacher, 'Release'), /^ps1 is released/)
+  assert.match(await runToEnd(teacher, 'Release'), /^The last run has finished. ps1 is released/)
 }
 
 /** From the handout's link to the saved answers. */

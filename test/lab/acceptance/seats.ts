@@ -51,7 +51,7 @@ async function prepare(lab: ServicesLab, teacher: Page): Promise<void> {
   await teacher.getByLabel('A folder in your home').fill('week1')
   assert.match(await press(teacher, 'Publish'), /^week1 is published/)
   await create(teacher, 'ps1')
-  assert.match(await press(teacher, 'Release'), /^ps1 is released/)
+  assert.match(await runToEnd(teacher, 'Release'), /^The last run has finished. ps1 is released/)
   await teacher.goto(CLASS)
   assert.deepEqual(await teacher.locator('[data-student]').count(), 1)
 }

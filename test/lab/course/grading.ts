@@ -114,7 +114,7 @@ export function submittingTests(test: Suite, lab: CourseLab): void {
 export function gradingTests(test: Suite, lab: CourseLab): void {
   test('nbgrader: a job array grades all, although one pries and one never ends', async () => {
     const shown = await lab.as('ada', 'TOKEN=secret nbgrader autograde ps1 2>&1')
-    assert.match(shown, /Submitted batch job[^]*Graded 5 of 5/)
+    assert.match(shown, /Submitted batch job[^]*Graded 6 of 6/)
     await lab.as('ada', `grep CellTimeoutError ${TEACHERS}/autograded/sam/ps1/p.ipynb`)
     const pried = await lab.as('ada', `cat ${TEACHERS}/autograded/eve/ps1/p.ipynb`)
     assert.match(pried, /seen: \[\] None/)
@@ -130,7 +130,7 @@ export function gradingTests(test: Suite, lab: CourseLab): void {
       shown = (await lab.tryAs('ada', 'nbgrader autograde ps1 --student sam --force')).stderr
     }
     await lab.as('ada', `rm ${TEACHERS}/nbgrader_config.py`)
-    assert.match(shown, /sam\/ps1\/p crashed or reached a limit/)
+    assert.match(shown, /ps1, sam: 0 of 3, not marked yet, .*crashed or reached a limit/)
     assert.match(await marks(lab), /sam 0.0/)
     await lab.as('ada', "while pgrep -u ada -f '[i]pykernel_launcher'; do sleep 1; done")
   })
@@ -147,18 +147,17 @@ export function gradingTests(test: Suite, lab: CourseLab): void {
 export function regradingTests(test: Suite, lab: CourseLab): void {
   test('nbgrader: a second teacher grades new work, and a broken notebook stops no other', async () => {
     await lab.as('otto', submit(RIGHT))
-    await lab.as('lynn', `${copyIn('')}; sed -i 's/"schema_version": 3/"schema_version": 9/' p.*`)
-    const grade = `cd ${TEACHERS}; nbgrader collect ps1 --update; nbgrader autograde ps1`
-    assert.match(await refusal(lab, 'emmy', grade), /Graded 1 of 2[^]*Not graded: .*lynn/)
+    await lab.as('lynn', `${copyIn('')}; truncate -s 99 p.ipynb`)
+    const grade = `cd ${TEACHERS}; nbgrader collect ps1 --even-late; nbgrader autograde ps1 2>&1`
+    assert.match(await lab.as('emmy', grade), /lynn: 0 of 3, not marked yet, late, p.ipynb is damaged/)
     assert.match(await marks(lab), /otto 3.0 late/)
     const feedback = 'nbgrader generate_feedback ps1; nbgrader release_feedback ps1'
     await lab.as('emmy', `cd ${TEACHERS}; ${feedback}`)
   })
 
-  test('nbgrader: --before-duedate goes back to the work that came in time', async () => {
-    await lab.as('ada', 'nbgrader collect ps1 --before-duedate')
-    await lab.as('ada', 'nbgrader autograde ps1 --student otto')
-    assert.match(await marks(lab), /max 3.0 late, otto 1.0,/)
+  test('nbgrader: late work that a teacher has taken stays', async () => {
+    await lab.as('ada', 'nbgrader collect ps1 --update; nbgrader autograde ps1 --student otto')
+    assert.match(await marks(lab), /max 3.0 late, otto 3.0 late,/)
   })
 
   test('nbgrader: a missing kernel or a refused job is an error, and changes no marks', async () => {

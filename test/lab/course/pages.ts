@@ -37,18 +37,43 @@ export async function create(page: Page, name: string, folder = ''): Promise<voi
   assert.equal(await press(page, 'Create'), '')
 }
 
-export async function setDeadline(page: Page, time: string): Promise<string> {
-  await page.getByLabel('Deadline').fill(time)
-  return press(page, 'Set deadline')
+/** As `press`, and it agrees to a question. Gives that question and the message. */
+export async function pressAndAgree(page: Page, name: string): Promise<string> {
+  const message = await press(page, name)
+  const [question] = await page.locator('main > #question').allInnerTexts()
+  return question === undefined ? message : `${question}\n${await press(page, 'Go ahead')}`
 }
 
-/** Presses a button of long work, and follows its progress. Gives its log. */
-export async function runToEnd(page: Page, name: string): Promise<string> {
+/** `time`: a day, or one with T and a time. */
+async function setTime(page: Page, name: string, time: string): Promise<string> {
+  const [day = '', hour = ''] = time.split('T')
+  const form = page.locator('form', { has: button(page, name) })
+  await form.locator('[name=day]').fill(day)
+  await form.locator('[name=time]').fill(hour)
+  return pressAndAgree(page, name)
+}
+
+export const setDeadline = (page: Page, time: string) => setTime(page, 'Set deadline', time)
+
+export async function extend(page: Page, student: string, time: string): Promise<string> {
+  await page.getByLabel('Extension for').selectOption(student)
+  return setTime(page, 'Set extension', time)
+}
+
+/** Presses a button of long work, and follows its progress. Gives its question, or its log. */
+export async function runToPause(page: Page, name: string): Promise<string> {
   assert.equal(await press(page, name), '')
   const state = () => page.innerText('#run p')
-  await until(name, async () => (await state()).startsWith('The last run'), state)
+  await until(name, async () => !(await state()).startsWith('Working'), state)
   await page.reload()
-  return (await page.textContent('#run')) ?? ''
+  return ((await page.textContent('#run')) ?? '').replaceAll(/\s+/g, ' ').trim()
+}
+
+/** As `runToPause`, and it agrees to a question. */
+export async function runToEnd(page: Page, name: string): Promise<string> {
+  const first = await runToPause(page, name)
+  if (!(await page.isVisible('#question'))) return first
+  return `${first}\n${await runToPause(page, 'Go ahead')}`
 }
 
 export async function download(page: Page, name: string): Promise<string[]> {

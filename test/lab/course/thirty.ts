@@ -6,7 +6,7 @@ import { put } from '../agents.ts'
 import { untilThere } from '../wait.ts'
 
 export const GUIDE =
-  '/opt/cluster-os/nbgrader/lib/python3.12/site-packages/nbgrader/docs/source/user_guide'
+  '/opt/cluster-os/nbgrader/lib/python3.14/site-packages/nbgrader/docs/source/user_guide'
 export const ROOT = '/shared/groups/chemistry/teachers'
 /** Two digits, so that the pages list them in this order. */
 export const studentOf = (n: number): string => `c${String(n).padStart(2, '0')}`

@@ -5,17 +5,17 @@ from pathlib import Path
 from typing import Any
 
 from cluster_os import submissions
+from cluster_os.submissions import names_file, outbound_of, present_names
 from cluster_os.system import Failure
 
 from .. import starter
 from ..book.history import Change, id_of
-from ..book.names import checked, names_file, present_names
+from ..book.names import checked
 from ..book.results import NOT_HANDED_IN, record_of, results_of
 from ..book.transaction import Book, folder_of
 from ..grading.released_tests import frozen_folder
 from ..notebooks import put
 from ..scratch import scratch_folder
-from .publish import outbound_folder
 
 
 def free_name(book: Book, typed: str, own: str = "") -> str:
@@ -48,7 +48,7 @@ def paths_of(book: Book, name: str) -> list[Path]:
     """All that an assignment of that name may have."""
     top = book.coursedir
     paths = [folder_of(top, step, ".", name) for step in ("source", "release")]
-    paths += [frozen_folder(top, name), outbound_folder(book.course_id, name)]
+    paths += [frozen_folder(top, name), outbound_of(book.course_id) / name]
     for login in sorted(each.id for each in book.students):
         paths += [folder_of(top, e, login, name) for e in ("submitted", "autograded", "feedback")]
         paths.append(record_of(top, login, name))
@@ -86,7 +86,7 @@ def involved(change: Change, entry: Any) -> str:
 
 
 def withdraw(change: Change, entry: Any) -> None:
-    if not (folder := outbound_folder(change.book.course_id, entry.name)).is_dir():
+    if not (folder := outbound_of(change.book.course_id) / entry.name).is_dir():
         raise Failure(f"{entry.name} is not released")
     change.lines += [
         f"{entry.name} is withdrawn.",

@@ -3,12 +3,12 @@
 from pathlib import Path
 from typing import Any
 
+from cluster_os.submissions import outbound_of
 from cluster_os.system import Failure
 from nbgrader.exchange import abc, default
 from traitlets import Bool
 
 from ..book.history import Change, changing
-from ..book.names import exchange_of
 from ..book.review import Ask, reviewed
 from ..book.transaction import opened
 from ..grading.released_tests import ignored_in, stored_tests
@@ -18,13 +18,9 @@ from .generate import Generate
 from .trial import trial
 
 
-def outbound_folder(course: str, name: str) -> Path:
-    return exchange_of(course) / "outbound" / name
-
-
 def publish(change: Change, release: Path, scratch: Path) -> None:
     top = change.book.coursedir
-    target, ignored = outbound_folder(top.course_id, change.assignment), ignored_in(top)
+    target, ignored = outbound_of(top.course_id) / change.assignment, ignored_in(top)
     if target.is_dir() and (files := differing(target, release, ignored)):
         change.lines.append(
             f"This changes {', '.join(files)}. Students who have opened {change.assignment} keep "
@@ -55,7 +51,7 @@ class ReleaseAssignment(default.Exchange, abc.ExchangeReleaseAssignment):
             tests = stored_tests(book, book.assignment_named(name))
         if not tests.release.is_dir():
             raise Failure(f"run this first: nbgrader generate_assignment {name}")
-        if outbound_folder(top.course_id, name).exists() and not self.force:
+        if (outbound_of(top.course_id) / name).exists() and not self.force:
             raise Failure(f"{name} has been released before; --force replaces it")
         for each in (findings := trial(self, name, tests)):
             self.log.warning("%s", each)
