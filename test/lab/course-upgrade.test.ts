@@ -30,7 +30,8 @@ const teach = (action: string, fields = {}) =>
 async function everything() {
   const page = await teach('assignment')
   const keys = ['login', 'state', 'score', 'is_late', 'receipt', 'extension']
-  const own = 'cluster-os hand-in receipts physics; find physics/ -type f -exec sha256sum {} + | sort'
+  const own =
+    'cluster-os hand-in receipts physics; find physics/ -type f -exec sha256sum {} + | sort'
   return {
     due: page.due,
     rows: page.rows.map((row: Record<string, unknown>) => keys.map((key) => row[key])),
@@ -41,7 +42,11 @@ async function everything() {
 }
 
 test.before(async () => {
-  await lab.create('users,shared,slurm,environments,system', undefined, await releasedCheckout(LAST_RELEASE))
+  await lab.create(
+    'users,shared,slurm,environments,system',
+    undefined,
+    await releasedCheckout(LAST_RELEASE),
+  )
   await lab.operate('config set roles.system.vars.system_timezone Europe/Berlin --no-wait')
   await lab.operate('user add ada --groups physics,physics-teachers')
   for (const each of STUDENTS) await lab.operate(`user add ${each} --groups physics`)
@@ -77,7 +82,10 @@ test('the term goes on: the same release and a moved deadline change no mark', a
   for (const day of ['2099-01-01', '2020-01-01'])
     await lab.as('ada', `nbgrader db assignment add hw --duedate ${day}`)
   await lab.as('max', handInStarter(RIGHT))
-  assert.match(await lab.as('ada', 'nbgrader collect hw; nbgrader autograde hw 2>&1'), /Graded 1 of 1/)
+  assert.match(
+    await lab.as('ada', 'nbgrader collect hw; nbgrader autograde hw 2>&1'),
+    /Graded 1 of 1/,
+  )
   const [lise, max] = (await teach('assignment')).rows
   assert.deepEqual([lise.score, lise.state], [4.5, 'marked'])
   assert.match(lise.feedback, /^returned/)

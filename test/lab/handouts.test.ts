@@ -1,4 +1,4 @@
-// (Campaign.) Handouts, receipts and saved notebooks in a browser, with the real hub on one node.
+// (Campaign.) Handouts, receipts, marks and saved notebooks in a browser, with the real hub on one node.
 import type { Browser } from 'playwright-core'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'
@@ -8,6 +8,7 @@ import { startBareHub } from './bare-hub.ts'
 import { openBrowser } from './browser.ts'
 import { handoutTests, type Visitors } from './course/handouts.ts'
 import { installServer } from './course/jupyterlab.ts'
+import { markTests } from './course/marks.ts'
 import { enter } from './course/pages.ts'
 import { receiptTests, savedWorkTests } from './course/receipts.ts'
 import { untilThere } from './wait.ts'
@@ -55,5 +56,6 @@ test('nbgrader: one command switches it on', async () => {
   await untilThere(lab.node, 'nbgrader --version')
 })
 receiptTests(test, lab, pages)
+markTests(test, lab, pages)
 
 test.run()

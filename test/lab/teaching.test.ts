@@ -7,7 +7,17 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { linksOf } from './acceptance/students.ts'
 import { DEADLINE_MS } from './agents.ts'
 import { openBrowser } from './browser.ts'
-import { create, download, enter, extend, link, press, row, runToEnd, setDeadline } from './course/pages.ts'
+import {
+  create,
+  download,
+  enter,
+  extend,
+  link,
+  press,
+  row,
+  runToEnd,
+  setDeadline,
+} from './course/pages.ts'
 import { refusal } from './course/people.ts'
 import { addChemistry, copySample, GUIDE, handIn, ROOT, THIRTY } from './course/thirty.ts'
 import { untilThere } from './wait.ts'
@@ -109,7 +119,10 @@ test('deadlines mean what they say, also across a change of the clocks', async (
 })
 
 test('an extension keeps its date when the deadline moves, and only its student sees it', async () => {
-  assert.match(await extend(marie, 'c01', '2099-07-01T18:00'), /c01 has until Wed 01 Jul 2099 18:00 CEST/)
+  assert.match(
+    await extend(marie, 'c01', '2099-07-01T18:00'),
+    /c01 has until Wed 01 Jul 2099 18:00 CEST/,
+  )
   await setDeadline(marie, '2020-01-01T12:00')
   assert.match(await result('c01'), /not handed in[^]*extension until Wed 01 Jul 2099 18:00 CEST/)
   for (const [student, due] of [

@@ -1,6 +1,7 @@
 """What goes out to students, and what stops it."""
 
 import json
+import os
 import re
 
 import pytest
@@ -46,6 +47,7 @@ REFUSED = {
     "nested": (None, {"a/b.ipynb": notebook(cells())}, "a/b.ipynb: .*move it"),
     "damaged": (None, {"b.ipynb": "{"}, "b.ipynb: it is damaged"),
     "no end": (None, {"a.py": "# BEGIN SOLUTION\nx"}, "a.py: BEGIN SOLUTION has no end"),
+    "no-break": (None, {"a.py": REGION.replace(" ", "\xa0")}, "a.py: students would get the line"),
     "UTF-16": (None, {"a.py": REGION.encode("utf-16")}, "a.py: .*UTF-8"),
     "kernel": (
         None,
@@ -137,3 +139,18 @@ def test_a_name_is_trimmed(course):
     course.get("create", name=" Problem  Set 3 ", folder="")
     course.name = "Problem Set 3"
     assert not course.do("release")
+
+
+def test_a_folder_that_no_sandbox_holds_is_refused(course):
+    course.write(data="")
+    os.truncate(course.root / "source/ps1/data", 2**30)
+    with pytest.raises(Failure, match="more than 512 MiB"):
+        course.press("release")
+
+
+def test_a_teachers_own_lines_for_solutions_work(course):
+    setting = "c.ClearSolutions.begin_solution_delimeter = 'START SOLUTION'"
+    (course.root / "nbgrader_config.py").write_text(setting)
+    course.write(cells(solution=REGION.replace("BEGIN", "START")))
+    assert not course.do("release")
+    assert "x * x" not in (course.outbound / "ps1/p.ipynb").read_text()

@@ -149,7 +149,10 @@ export function regradingTests(test: Suite, lab: CourseLab): void {
     await lab.as('otto', submit(RIGHT))
     await lab.as('lynn', `${copyIn('')}; truncate -s 99 p.ipynb`)
     const grade = `cd ${TEACHERS}; nbgrader collect ps1 --even-late; nbgrader autograde ps1 2>&1`
-    assert.match(await lab.as('emmy', grade), /lynn: 0 of 3, not marked yet, late, p.ipynb is damaged/)
+    assert.match(
+      await lab.as('emmy', grade),
+      /lynn: 0 of 3, not marked yet, late, p.ipynb is damaged/,
+    )
     assert.match(await marks(lab), /otto 3.0 late/)
     const feedback = 'nbgrader generate_feedback ps1; nbgrader release_feedback ps1'
     await lab.as('emmy', `cd ${TEACHERS}; ${feedback}`)

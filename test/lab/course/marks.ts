@@ -49,7 +49,9 @@ async function mark(teacher: Page, cell: string, student: string, points: string
   await link(teacher, `Mark ${cell}`).click()
   await row(teacher, student).locator('[name=points]').fill(points)
   await teacher.keyboard.press('Enter')
-  await row(teacher, student).locator('output', { hasText: /^Saved$/ }).waitFor()
+  await row(teacher, student)
+    .locator('output', { hasText: /^Saved$/ })
+    .waitFor()
 }
 
 async function undoLast(teacher: Page): Promise<string> {
@@ -73,7 +75,10 @@ function releaseTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     assert.match(preview, /hw\.ipynb, [\d,]+ bytes\s+helper\.py[^]*YOUR CODE HERE/)
     assert.doesNotMatch(preview, /x \* x/)
     await ada.goto(PAGE)
-    assert.match(await runToPause(ada, 'Release'), /Your solution gets 0 of 2 in hw.ipynb, cell square-tests/)
+    assert.match(
+      await runToPause(ada, 'Release'),
+      /Your solution gets 0 of 2 in hw.ipynb, cell square-tests/,
+    )
     await press(ada, 'Cancel')
     assert.equal(await ada.locator('#question').count(), 0)
     assert.doesNotMatch(await lab.as('lise', 'nbgrader list 2>&1'), /hw/)
@@ -115,7 +120,10 @@ function changeTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     assert.match(await extend(ada, 'lise', '2098-01-01'), /becomes "5 of 5"/)
     assert.match(await setDeadline(ada, '2099-01-01'), /a year ahead[^]*lise: the extension until/)
     assert.match(await undoLast(ada), /^Undone: The deadline of hw/)
-    assert.match(await result(ada, 'lise'), /marked 5 of 5 .* extension until Wed 01 Jan 2098 23:59:59/)
+    assert.match(
+      await result(ada, 'lise'),
+      /marked 5 of 5 .* extension until Wed 01 Jan 2098 23:59:59/,
+    )
     await row(ada, 'lise').locator('summary').click()
     await assertFitsPhone(ada)
     assert.match(await runToEnd(ada, 'Grade this: lise 1'), /newer work .* does not count/)
@@ -125,7 +133,10 @@ function changeTests(test: Suite, lab: CourseLab, pages: Visitors): void {
 
   test('marks: teacher and student see when returned feedback is out of date', async () => {
     const { ada, lise } = pages
-    assert.match(await runToEnd(ada, 'Return feedback'), /otto: .* not final[^]*returned to lise, otto/)
+    assert.match(
+      await runToEnd(ada, 'Return feedback'),
+      /otto: .* not final[^]*returned to lise, otto/,
+    )
     await mark(ada, 'why', 'lise', '1')
     assert.match(await result(ada, 'lise'), /marked 3 of 5 .* out of date/)
     await lise.goto('/hub/courses')
@@ -152,7 +163,10 @@ function changeTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     assert.match(await undoLast(emmy), /^Undone: Week 1 is deleted/)
     assert.match(await result(emmy, 'lise', renamed), /out of date 3 of 5/)
     await emmy.goto(CLASS)
-    assert.match((await download(emmy, 'with all details')).join('\n'), /^Week 1,.*,lise,.*,3\.0,5\.0,/m)
+    assert.match(
+      (await download(emmy, 'with all details')).join('\n'),
+      /^Week 1,.*,lise,.*,3\.0,5\.0,/m,
+    )
   })
 }
 

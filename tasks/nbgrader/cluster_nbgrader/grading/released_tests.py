@@ -14,6 +14,7 @@ from ..book.cells import Template, stored_template, template_of
 from ..book.transaction import Book, folder_of
 from ..notebooks import differing, files_in, put, read_notebook
 from ..release.markers import has_solution
+from .kernels import kernel_for
 
 FROZEN = ".tests-v1"
 
@@ -73,7 +74,10 @@ class Tests:
     def digest(self) -> str:
         """Of all that can change a score."""
         notebooks = {
-            name: [each.kernelspec.get("name"), sorted(str(asdict(cell)) for cell in each.cells)]
+            name: [
+                kernel_for({"kernelspec": each.kernelspec}, self.coursedir.course_id),
+                sorted(str(asdict(cell)) for cell in each.cells),
+            ]
             for name, each in self.templates.items()
         }
         files = {k: digest_of(each) for k, each in self.files.items() if not k.endswith(".ipynb")}

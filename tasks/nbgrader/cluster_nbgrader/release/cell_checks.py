@@ -33,6 +33,9 @@ def for_each_cell(notebook: Any, check: Callable[[Any], None]) -> None:
 def check_cells(notebook: Any, converter: Any) -> None:
     """It also upgrades the metadata of an older nbgrader."""
     validator, names = MetadataValidator(), set[str]()
+    settings = [key for step, *_ in REGIONS.values() for key in converter.config[step.__name__]]
+    # nbgrader's steps then check them.
+    has_own_lines = any(each.endswith("delimeter") for each in settings)
 
     def check(cell: Any) -> None:
         try:
@@ -45,7 +48,7 @@ def check_cells(notebook: Any, converter: Any) -> None:
         if name in names or points < 0 or (name and cell.cell_type == "raw"):
             raise Failure(f"it is a raw cell, or another cell has its ID; change that {TOOL}")
         names.update(filter(None, [name]))
-        for kind in regions_in(cell.source):
+        for kind in () if has_own_lines else regions_in(cell.source):
             step, is_allowed, title = REGIONS[kind]
             if not is_allowed(cell) and step(parent=converter).enforce_metadata:
                 raise Failure(f'it has BEGIN {kind}; give it the type "{title}" {TOOL}')

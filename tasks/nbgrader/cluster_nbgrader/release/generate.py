@@ -24,6 +24,8 @@ from ..scratch import scratch_folder
 from . import markers
 from .cell_checks import check_cells, for_each_cell
 
+# Each submission runs with a copy, in a sandbox that has 1 GiB.
+MAX_BYTES = 2**29
 SUSPECT = re.compile(r"(?i)solution|solved|l(?:ö|oe)sung|answer.?key|corrig[eé]|soluci[oó]n")
 
 
@@ -64,6 +66,8 @@ class Generate(GenerateAssignment):
         self.notebooks = [str(source / e) for e in files if re.fullmatch(r"[^./][^/]*\.ipynb", e)]
         if not self.notebooks:
             raise Failure(f"teachers/source/{name} has no notebook; put one there")
+        if sum((source / each).stat().st_size for each in files) > MAX_BYTES:
+            raise Failure(f"{name} has more than {MAX_BYTES >> 20} MiB; make its data a data set")
         self.run_pre_convert_hook()
         tests = Tests(top, {}, copy_files(source, files, scratch / "source"), scratch / "out", [])
         draft, is_left_out = Draft(tests, [], []), self.left_out(source)

@@ -6,10 +6,11 @@ from cluster_os.system import Failure
 
 KINDS = ("SOLUTION", "HIDDEN TESTS", "MARK SCHEME")
 EXACT = re.compile(f"(BEGIN|END) ({'|'.join(KINDS)})")
-# A line that was meant as one.
+GAP = r"[^a-z\d\n]*"
+# A line that was meant as one, such as in small letters or with a no-break space.
 SIMILAR = re.compile(
-    r"(?im)^[^\w\n]*(?:begin|start|end)[ _-]*(?:of )?"
-    r"(?:solutions?|hidden[ _-]*tests?|mark(?:ing)?[ _-]*schemes?)[^\w\n]*$"
+    f"(?im)^{GAP}(?:begin|start|end){GAP}(?:of{GAP})?"
+    f"(?:solution|hidden{GAP}test|mark(?:ing)?{GAP}scheme)s?{GAP}$"
 )
 STUBS = {".py": ["# YOUR CODE HERE", "raise NotImplementedError()"], ".r": ["# YOUR CODE HERE"]}
 
