@@ -119,7 +119,7 @@ class ClassHandler(CoursePage):
         fields = self.fields(*MATERIAL[action])
         outcome = await self.outcome(course, action, **fields)
         if action == "create" and len(outcome.get("done", ())) == 1:
-            self.redirect(f"{self.request.path}/assignments/{quote(fields['name'])}")
+            self.redirect(f"{self.request.path}/assignments/{quote(' '.join(fields['name'].split()))}")
         else:
             await self.show_class(course, **outcome)
 

@@ -4,10 +4,8 @@ import sys
 
 from .quick_start import skip_package_imports
 
-# jsonschema works without it, and its import takes half of the start.
-sys.modules["rfc3987_syntax"] = None  # type: ignore[assignment]
+skip_package_imports()
 if sys.argv[1:] == ["--page"]:
-    skip_package_imports()
     from .teacher import main
 elif sys.argv[1:] == ["--run"]:
     from .long_work import main

@@ -26,9 +26,9 @@ from cluster_os.launch import load_package
 from cluster_os.page_requests import Question
 
 ROLE = Path(__file__).parents[1]
-sys.modules["rfc3987_syntax"] = None
 # nbgrader's settings name our classes by this package.
 load_package(ROLE / "cluster_nbgrader")
+importlib.import_module("cluster_nbgrader.quick_start").skip_package_imports()
 MODULES = ["teacher", "long_work", "command", "student", "release.lifecycle", "release.preview"]
 teacher, long_work, command, student, *_ = (
     importlib.import_module(f"cluster_nbgrader.{each}") for each in MODULES

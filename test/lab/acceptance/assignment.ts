@@ -55,6 +55,7 @@ async function release(teacher: Page): Promise<void> {
   await create(teacher, 'ps1')
   assert.match(await setDeadline(teacher, '2099-07-01T18:00'), /ps1 is Wed 01 Jul 2099 18:00 /)
   await link(teacher, "Preview the students' version").click()
+  await teacher.getByText('Students get these files').waitFor()
   const preview = await teacher.innerText('body')
   assert.match(preview, /YOUR CODE HERE[^]*YOUR ANSWER HERE/)
   assert.doesNotMatch(preview, /x \* x|square\(-3\)|Equal signs/)

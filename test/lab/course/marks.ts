@@ -71,6 +71,7 @@ function releaseTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     const change = `cd ${SOURCE}; echo '${helper}' >helper.py; sed -i 's/== 9/== -9/' hw.ipynb`
     await lab.as('ada', change)
     await link(ada, "Preview the students' version").click()
+    await ada.getByText('Students get these files').waitFor()
     const preview = await ada.innerText('body')
     assert.match(preview, /hw\.ipynb, [\d,]+ bytes\s+helper\.py[^]*YOUR CODE HERE/)
     assert.doesNotMatch(preview, /x \* x/)
@@ -101,7 +102,7 @@ function releaseTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     assert.match(await ada.innerText('.doubt'), /cell square opens a file that the sandbox lacks/)
     await assertFitsPhone(ada)
     await link(ada, 'whole notebook').click()
-    assert.match(await ada.innerText('body'), /FileNotFoundError/)
+    await ada.getByText('FileNotFoundError').first().waitFor()
   })
 }
 
@@ -142,7 +143,7 @@ function changeTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     await lise.goto('/hub/courses')
     assert.match(await lise.innerText('[data-assignment=hw]'), /marks have changed since/)
     await link(lise, 'Feedback on hw').click()
-    assert.match(await lise.innerText('body'), /Score: 5\.0/)
+    await lise.getByText('Score: 5.0').waitFor()
   })
 
   test('marks: a second teacher renames, withdraws and deletes it, and brings it back', async () => {
