@@ -137,6 +137,8 @@ def test_a_release_of_the_same_tests_leaves_the_marks(released):
 
 def test_a_name_is_trimmed(course):
     course.get("create", name=" Problem  Set 3 ", folder="")
+    with pytest.raises(Failure, match="folder of handouts"):
+        course.press("create", name="handouts", folder="")
     course.name = "Problem Set 3"
     assert not course.do("release")
 

@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_os import submissions
+from cluster_os.page_requests import in_home
 from cluster_os.submissions import names_file, outbound_of, present_names
 from cluster_os.system import Failure
 
@@ -20,6 +21,8 @@ from ..scratch import scratch_folder
 
 def free_name(book: Book, typed: str, own: str = "") -> str:
     name = checked(" ".join(typed.split()))
+    if name == "handouts":
+        raise Failure("that is the name of the students' folder of handouts; choose another")
     if folder_of(book.coursedir, "source", ".", name).exists() or (own and id_of(book, name)):
         raise Failure(f"the assignment {name} exists")
     if (now := present_names(book.course_id).get(name, own)) != own:
@@ -32,7 +35,7 @@ def create(book: Book, typed: str, folder: str) -> list[str]:
     name = free_name(book, typed)
     files, skipped = {f"{name}.ipynb": starter.NOTEBOOK.encode()}, list[str]()
     if folder := folder.strip():
-        files, skipped = submissions.gather(Path.home() / folder.removeprefix("~/"))
+        files, skipped = submissions.gather(in_home(folder))
         if not any(each.endswith(".ipynb") and "/" not in each for each in files):
             raise Failure(f"{folder} has no notebook")
     target = folder_of(book.coursedir, "source", ".", name)
