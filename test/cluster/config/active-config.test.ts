@@ -9,6 +9,7 @@ import { DesiredState } from '../../../agent/src/cluster/config/active-config.ts
 import { makeConfig } from '../../../agent/src/cluster/identity/issue.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { ConfigStatement } from '../../../agent/src/cluster/protocol/statement.ts'
+import { cachedVersionOf } from '../../../agent/src/cluster/rollout/inputs.ts'
 import { suite } from '../../harness.ts'
 import { hand, member, NOW, OPERATOR } from '../identity/cluster.ts'
 import { written } from '../slow-disk.ts'
@@ -166,6 +167,18 @@ test('a document that was set aside as another has its version is told of, an ol
   assert.equal(node.state.warning, undefined)
   node.other = configOf(1, texts[1])
   assert.match(node.state.warning ?? '', /another document was signed as version 1 .* by ada on /)
+})
+
+test("a document that replaces another of its version changes the roles' versions", async () => {
+  const work = { role: 'a', config: 1, vars: {}, playbook: 'site.yml', scope: 'node' } as const
+  const versionAfter = async (text: string): Promise<string> => {
+    node.blobs.set(digestOf(text), Buffer.from(text))
+    await node.hears(configOf(1, text))
+    assert.equal(node.state.effective.desired, node.state.effective.desired)
+    return cachedVersionOf(work, node.state.effective.desired, 'program')
+  }
+  const first = await versionAfter('groups: {rack: {count: 1}}\n')
+  assert.notEqual(await versionAfter('groups: {rack: {count: 2}}\n'), first)
 })
 
 test('a document that is another than was signed is not taken', async () => {

@@ -58,7 +58,6 @@ export class Services {
   readonly #controllers: Controllers
   readonly #removals: Removals
   readonly #inputs: RoleInputs
-  readonly #versions = new Map<string, string>()
   #program: string | undefined
   #togetherMs = MIN_DEBOUNCE_MS
   #cancel: (() => void) | undefined
@@ -202,11 +201,8 @@ export class Services {
   /** The roles that this node can run, each with its version and its shared data. */
   works(): RoleWork[] {
     return this.#port.works().map((work) => {
-      const key = `${work.role} ${work.config} ${work.bundle}`
       this.#program ??= folderDigest(SHARED_FOLDER)
-      const version =
-        this.#versions.get(key) ?? inputs.versionOf(work, this.#port.desired(), this.#program)
-      this.#versions.set(key, version)
+      const version = inputs.cachedVersionOf(work, this.#port.desired(), this.#program)
       const data = work.service?.leader && inputs.sharedData(work, this.cluster.placement)
       return { ...work, version, ...(data === undefined ? {} : { data }) }
     })

@@ -81,6 +81,7 @@ export class DesiredState {
   readonly #callbacks: ((current: ActiveConfig) => void)[] = []
   #documents: readonly StoredDocument[]
   #current: ActiveConfig | undefined
+  #withDefaults: readonly [written: Desired, effective: Desired] | undefined
   /** Why the newest version is not active. */
   #failure: string | undefined
   /** The digest of the statement whose document was last requested. */
@@ -102,10 +103,15 @@ export class DesiredState {
     return this.#current
   }
 
-  /** The active configuration with the cluster's defaults; version 0 before the first. */
+  /**
+   * The active configuration with the cluster's defaults; version 0 before the first. `desired` is
+   * one object for each document, while two documents may have one version.
+   */
   get effective(): Pick<ActiveConfig, 'version' | 'desired'> {
     const { version = 0, desired = NOTHING_DESIRED } = this.#current ?? {}
-    return { version, desired: withServices(desired, this.#port.services ?? []) }
+    if (this.#withDefaults?.[0] !== desired)
+      this.#withDefaults = [desired, withServices(desired, this.#port.services ?? [])]
+    return { version, desired: this.#withDefaults[1] }
   }
 
   /** Calls back whenever a version is activated, even if its text is unchanged. */

@@ -43,6 +43,17 @@ export function versionOf(work: RoleSpec, desired: Desired, program: string): st
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
+const versions = new WeakMap<Desired, Map<string, string>>()
+
+/** By the document, not by its number: the one that wins a race replaces another of that number. */
+export function cachedVersionOf(work: RoleSpec, desired: Desired, program: string): string {
+  const known = versions.get(desired) ?? new Map<string, string>()
+  const key = `${work.role} ${work.bundle ?? program}`
+  const version = known.get(key) ?? versionOf(work, desired, program)
+  versions.set(desired, known.set(key, version))
+  return version
+}
+
 /** The sealed values of a role that this cluster cannot open, in words. */
 export function unopened(work: RoleSpec, desired: Desired, open: Open): string[] {
   const secrets = Object.entries(desired.roles.get(work.role)?.secrets ?? {})
