@@ -58,7 +58,7 @@ class JobSpawner(SlurmSpawner):
             f"--time={int(options['hours'] * 60)}",
             *([f"--gres=gpu:{int(options['gpus'])}"] if options["gpus"] else []),
         ]
-        server = [sys.prefix, "batchspawner-singleuser", "jupyterhub-singleuser", *self.get_args()]
+        server = [sys.prefix, "jupyterhub-singleuser", *self.get_args()]
         lines = [
             "#!/bin/bash",
             "#SBATCH --job-name=jupyter --constraint=jupyter --no-requeue --output=.jupyter-job.log",
@@ -66,6 +66,7 @@ class JobSpawner(SlurmSpawner):
             *(f"export {name}={shlex.quote(value)}" for name, value in self.get_env().items()),
             "mesh=$(ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }')",
             'export JUPYTERHUB_SERVICE_URL="http://$mesh:0$JUPYTERHUB_SERVICE_PREFIX"',
+            "export CLUSTER_OS_JOB_PORT=1",
             f"exec {shlex.join([*self.cmd, *server])}",
         ]
         return "\n".join(lines) + "\n"

@@ -9,6 +9,7 @@ from typing import Any
 import psutil
 from cluster_deleting import serve_trash
 from cluster_handouts import explain_wrong_links
+from cluster_job_port import serve_on_free_port
 from cluster_kernels import set_defaults
 from cluster_ports import restrict_proxy
 from tornado.ioloop import PeriodicCallback
@@ -53,6 +54,8 @@ def _load_jupyter_server_extension(server: Any) -> None:
     if find_spec("nbgitpuller"):
         explain_wrong_links()
     # Not for a Jupyter that the user starts from here.
+    if os.environ.pop("CLUSTER_OS_JOB_PORT", ""):
+        serve_on_free_port(server)
     if limit_s := 60 * float(os.environ.pop("CLUSTER_OS_IDLE_MINUTES", 0)):
         watch = IdleWatch(server, limit_s)
         PeriodicCallback(watch, 1000 * watch.every_s).start()

@@ -1,8 +1,10 @@
+import errno
 import os
 import socket
 
 import pytest
 
+from ..notebook.cluster_job_port import reserve
 from ..notebook.cluster_ports import own_host
 
 
@@ -25,3 +27,19 @@ def test_a_port_is_proxied_only_for_its_owner_and_only_while_it_listens(bound, h
         assert own_host(port, uid) == host
         assert own_host(port, uid + 1) is None
         assert own_host(port + 2**16, uid) is None
+
+
+@pytest.mark.skipif(os.getuid() != 0, reason="only root can give a socket to another user")
+@pytest.mark.parametrize("options", [[], [socket.SO_REUSEADDR], [socket.SO_REUSEPORT]])
+def test_no_other_user_gets_the_port_of_a_notebook_that_has_ended(options):
+    with socket.create_server(("127.0.0.1", 0)) as listener, reserve(listener):
+        address = listener.getsockname()
+        socket.create_connection(address).close()
+        listener.accept()[0].close()
+    with socket.socket() as other:
+        os.fchown(other.fileno(), 2000, -1)
+        for option in options:
+            other.setsockopt(socket.SOL_SOCKET, option, 1)
+        with pytest.raises(OSError) as refusal:
+            other.bind(address)
+    assert refusal.value.errno == errno.EADDRINUSE

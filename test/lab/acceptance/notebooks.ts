@@ -5,9 +5,9 @@ import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
 import { overlayOf } from '../agents.ts'
 import { logIn, openBrowser, runCell, screenshot, startNotebook, stopNotebook } from '../browser.ts'
-import { untilThere } from '../wait.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
-import { assertOwnPortsOnly } from './proxied-ports.ts'
+import { assertOwnPortsOnly, assertPortOutlastsJob } from './proxied-ports.ts'
 
 export function notebookTests(test: Suite, lab: ServicesLab): void {
   test('in a browser, a notebook in a job opens the file that one in a pod has saved', async () => {
@@ -43,13 +43,21 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       const transport = "__import__('ipykernel').get_connection_info(unpack=True)['transport']"
       assert.equal(await runCell(page, `print(os.getuid(), ${transport})`), `${uid} ipc`)
       const host = await runCell(page, "print(os.environ['SLURMD_NODENAME'])")
-      await assertOwnPortsOnly(page, lab.nodes.find(({ name }) => name === host) ?? lab.node)
-      await stopNotebook(page)
+      const node = lab.nodes.find(({ name }) => name === host) ?? lab.node
+      await assertOwnPortsOnly(page, node)
+      await assertPortOutlastsJob(node)
+      await until('the hub has noticed the end', async () => {
+        await page.goto('/hub/home')
+        return page.getByRole('link', { name: 'Start my notebook' }).isVisible()
+      })
     } finally {
       await browser.close()
     }
   })
+  hubTests(test, lab)
+}
 
+function hubTests(test: Suite, lab: ServicesLab): void {
   test("the hub has the cluster's certificate, and acts for ordinary users only", async () => {
     const { node } = lab
     await assertCertificate(lab)

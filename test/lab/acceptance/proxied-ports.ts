@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { TestNode } from '../nodes.ts'
+import { untilThere } from '../wait.ts'
 
 /** Prints its pid and port, and then answers "hello" in the background. */
 const SERVER = `import os
@@ -28,6 +29,18 @@ const ask = (page: Page, path: string): Promise<unknown> =>
       const socket = new WebSocket('wss://' + location.host + '${path}/ws')
       socket.onmessage = socket.onclose = ({ data }) => resolve(data ?? 'closed')
     })])`)
+
+/** Kills demo's notebook, whose job runs on `node`. Another user then tries to take its port. */
+export async function assertPortOutlastsJob(node: TestNode): Promise<void> {
+  const pid = await node.read("pgrep -U demo -of 'bin/jupyterhub-singleuser$'")
+  const listed = await node.read(`ss -Htlnp | grep pid=${pid},`)
+  const [, host, port] = /([\d.]+):(\d+)/.exec(listed) ?? assert.fail(listed)
+  await node.read(`kill -9 ${pid}`)
+  await untilThere(node, `test ! -e /proc/${pid}`)
+  const take = `import socket; socket.create_server(("${host}", ${port}), reuse_port=True)`
+  const { stderr } = await node.sh(`runuser -u other -- python3 -c '${take}'`)
+  assert.match(stderr, /Address already in use/)
+}
 
 /** `page` shows demo's notebook, whose job runs on `node`. */
 export async function assertOwnPortsOnly(page: Page, node: TestNode): Promise<void> {
