@@ -8,6 +8,13 @@
     - [tool-keys, /usr/local/lib/cluster-os-tool-keys, '0755']
     - [tool-keys.sh, /etc/profile.d/cluster-os-tool-keys.sh, '0644']
 
+- name: Keep each Dask's dashboard to its user
+  copy: {src: "{{ item }}", dest: /etc/dask/, mode: '0644', directory_mode: '0755'}
+  loop: [cluster_os_dashboard.py, dask-dashboard.yaml]
+
+- name: Let passwd offer to end the other ways into an account
+  copy: {src: passwd, dest: /usr/local/bin/passwd, mode: '0755'}
+
 # `ssh NODE COMMAND` reads only this file.
 - name: Give commands over SSH those keys
   lineinfile:

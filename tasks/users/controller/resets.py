@@ -47,6 +47,12 @@ def begin(store: Store, account: Account, kind: str) -> None:
     store.set(key_of(account), Reset(secrets.token_hex(16), kind).text)
 
 
+def has_newer_password(store: Store, account: Account) -> bool:
+    """Than the latest reset."""
+    own, reset = store.records.get(account.key), store.records.get(key_of(account))
+    return own is not None and (reset is None or own.time_ms > reset.time_ms)
+
+
 def advance(store: Store, account: Account, reset_id: str, stage: str) -> None:
     """Dated just after the record that it replaces, so that it never hides a later reset."""
     reset = reset_in(store, account)

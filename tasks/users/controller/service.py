@@ -23,6 +23,8 @@ from .store import Store
 
 PORT = 646
 SOCKET = Path("/run/cluster-os-logins/root.sock")
+# For every user, through ../passwd.
+OWN_SOCKET = SOCKET.with_name("own.sock")
 # Written by the playbook.
 SETTINGS = machine.STATE / "settings.json"
 # The list that was last applied. Logins work with it until the agent has one, after its start.
@@ -90,6 +92,8 @@ class Logins(Controller):
         server = wire.Server(lambda: self.view, self.answer)
         server.listen_on_mesh(PORT)
         server.listen_here(SOCKET, 0o600)
+        own = wire.Server(lambda: self.view, lambda _, request: self.end_others(request["uid"]))
+        own.listen_here(OWN_SOCKET, 0o666)
         machine.watch_shadow(wake)
 
     def here(self) -> list[Account]:
@@ -237,6 +241,18 @@ class Logins(Controller):
                 resets.begin(self.store, account, "own")
             else:
                 self.store.set(account.key, hashed, ssh_key)
+        self.spread()
+        return account.name
+
+    def end_others(self, uid: int) -> str:
+        """The reset of a user who has just run `passwd`, once for each password."""
+        with self.lock:
+            machine.sync_passwords(self.here(), self.store)
+            account = next((each for each in self.here() if each.uid == uid), None)
+            if account is None or not resets.has_newer_password(self.store, account):
+                raise Failure("the account has no new password")
+            self.store.set(account.key, self.store.records[account.key].hash, "")
+            resets.begin(self.store, account, "own")
         self.spread()
         return account.name
 

@@ -19,7 +19,12 @@ pathlib.Path("address").write_text(${address})
 while pathlib.Path("address").exists(): time.sleep(1)`
 
 const DASK = `from dask_jobqueue import SLURMCluster
-cluster = SLURMCluster(cores=1, memory="1GB", n_workers=1)${hold('cluster.scheduler_address')}
+cluster = SLURMCluster(cores=1, memory="1GB", n_workers=1)
+cluster.wait_for_workers(1)
+nodes = [cluster.scheduler, *cluster.scheduler.workers.values()]
+ports = [cluster.scheduler.http_server.port, nodes[1].services["dashboard"]]
+hosts = [each.address.rpartition(":")[0].replace("tls", "http") for each in nodes]
+open("pages", "w").write(" ".join(f"{h}:{p}/health" for h, p in zip(hosts, ports)))${hold('cluster.scheduler_address')}
 cluster.close()`
 
 const askDask = (at: string, more = ''): string =>
@@ -43,6 +48,16 @@ async function whileServing(lab: ServicesLab, use: (address: string) => Promise<
   await untilThere(lab.node, 'test -z "$(squeue -hu dora)"')
 }
 
+/** Those of the scheduler and of the worker answer dora on one node, and nobody else. */
+async function assertOwnDashboards(lab: ServicesLab): Promise<void> {
+  for (const url of (await lab.node.read('cat ~dora/pages')).split(' ')) {
+    const curl = `curl -s --noproxy '*' -o /dev/null -w '%{http_code}' ${url}`
+    const codes = (user: string) => Promise.all(lab.nodes.map((node) => lab.as(user, curl, node)))
+    assert.deepEqual((await codes('dora')).toSorted(), ['200', '403', '403'])
+    assert.deepEqual(await codes('nils'), ['403', '403', '403'])
+  }
+}
+
 export function toolKeyTests(test: Suite, lab: ServicesLab): void {
   test('tool keys: two users have an environment with Ray and Dask', async () => {
     const file = await lab.operator.write(`${example('ray/environment.yml')}  - dask-jobqueue\n`)
@@ -56,6 +71,7 @@ export function toolKeyTests(test: Suite, lab: ServicesLab): void {
     await lab.as('dora', `{ ${python(DASK)}; } >dask.out 2>&1 &`)
     await whileServing(lab, async (address) => {
       assert.equal(await lab.as('dora', askDask(address), lab.nodes[1]), '7')
+      await assertOwnDashboards(lab)
       // The certificate is no secret, so the scheduler itself has to refuse.
       const certificate = await lab.as('dora', 'openssl x509 -in .config/dask/cluster-os.pem')
       await lab.as('nils', `echo '${certificate}' >dora.pem`)

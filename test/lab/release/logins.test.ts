@@ -1,5 +1,6 @@
 // Own passwords and the end of an account, on three nodes with the role users alone.
 import assert from 'node:assert/strict'
+import { quoteWords } from '../../../agent/src/engine/connection/quote.ts'
 import { labSuite } from '../../harness.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
 import { put } from '../agents.ts'
@@ -8,6 +9,16 @@ import { untilThere } from '../wait.ts'
 
 const test = labSuite('lab/release/logins', { timeoutMs: 1_200_000 })
 const lab = new ServicesLab()
+
+/** Answers each question of passwd on a terminal. */
+const TYPIST = `import os, pty, sys
+pid, terminal = pty.fork()
+if pid == 0: os.execv("/bin/bash", ["bash", "-lc", "passwd"])
+for answer in sys.argv[1:]:
+    shown = b""
+    while not shown.endswith((b"password: ", b"[Y/n] ")): shown += os.read(terminal, 999)
+    os.write(terminal, answer.encode() + b"\\n")
+sys.exit(os.waitpid(pid, 0)[1] != 0)`
 
 test.before(() => lab.start('users'))
 test.after(() => lab.cluster.started.remove())
@@ -28,6 +39,22 @@ test('passwd holds on all nodes, through a round, and for a node that was down',
   )
   assert.equal(readable.stdout, '')
   assert.ok(!(await first.read('journalctl; cluster-os members --json')).includes(hash))
+})
+
+test('on a terminal, passwd offers to end the other ways in', async () => {
+  const [first, second] = lab.nodes
+  const change = (old: string, fresh: string, answer: string) =>
+    first.read(
+      `runuser -u demo -- ${quoteWords(['python3', '-c', TYPIST, old, fresh, fresh, answer])}`,
+    )
+  const hasKeys = 'test -e ~demo/.ssh/authorized_keys'
+  await lab.as('demo', 'mkdir -p .ssh; touch .ssh/authorized_keys', second)
+  await change('a second choice', 'and yet a third', 'n')
+  await untilPassword(lab.nodes, 'demo', 'and yet a third')
+  await second.read(hasKeys)
+  await change('and yet a third', 'the very last one', '')
+  await untilThere(second, `! ${hasKeys} && ls ~demo/.ssh/authorized_keys.set-aside-*`)
+  await untilPassword(lab.nodes, 'demo', 'the very last one')
 })
 
 test("the operator's reset wins, and an emptied password is put back", async () => {
