@@ -18,6 +18,7 @@ const SETTINGS = {
   admins: ['ada'],
   max_hours: 24,
   has_slurm: true,
+  limits: {},
   sizes: [{ name: 'Small' }, { name: 'Huge', cpus: 1000 }],
 }
 
