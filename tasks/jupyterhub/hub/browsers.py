@@ -8,7 +8,8 @@ import time
 from typing import Any
 
 from jupyterhub import orm
-from jupyterhub.handlers import BaseHandler
+from jupyterhub._xsrf_utils import _get_signed_value_urlsafe
+from jupyterhub.handlers import BaseHandler, UserUrlHandler
 from jupyterhub.utils import new_token
 from node import SETTINGS
 from sqlalchemy import text
@@ -23,7 +24,16 @@ MAX_LOGOUTS = 100
 # notebooks. JupyterLab gives a kernel up if one request is refused before the new cookie is there.
 REPLACED: dict[str, tuple[str, float]] = {}
 OVERLAP_S = 30
+# Without subdomains, a notebook's page has the hub's origin, and may stay open while the next person
+# logs in. It gets no hold on the hub's windows, cached pages or token against forged requests.
+SHIELD = {
+    "headers": {"Cross-Origin-Opener-Policy": "noopener-allow-popups", "Cache-Control": "no-store"},
+    "xsrf_cookie_kwargs": {"httponly": True, "secure": True},
+}
+# Sec-Fetch-Mode and -Dest of a window, a download and a picture: no script reads such an answer.
+UNREADABLE = [("navigate", "document"), ("navigate", "empty"), ("no-cors", "image")]
 
+plain_stopped = UserUrlHandler.get
 plain_user, plain_set, plain_clear = (
     BaseHandler.get_current_user_cookie,
     BaseHandler.set_hub_cookie,
@@ -59,9 +69,23 @@ def scope_of(handler: Any) -> dict[str, Any]:
     return {"path": "/", "secure": True} | ({"domain": handler.domain} if HAS_SUBDOMAINS else {})
 
 
+def is_readable(handler: Any) -> bool:
+    """Whether a browser may give the answer to a script. Other clients send neither header."""
+    kind = tuple(handler.request.headers.get(f"Sec-Fetch-{each}") for each in ("Mode", "Dest"))
+    return kind[1] is not None and kind not in UNREADABLE
+
+
+def has_token_of(handler: Any, user: Any) -> bool:
+    """JupyterHub would give any script of its origin a page, and with it the token in its forms."""
+    token = handler.get_argument("_xsrf", None) or handler.request.headers.get("X-XSRFToken")
+    signed = _get_signed_value_urlsafe(handler, "_xsrf", token) or b""
+    return signed.endswith(f":{user.cookie_id}".encode())
+
+
 def get_current_user_cookie(handler: Any) -> Any:
     owner, _ = login_of(handler, handler.get_cookie(COOKIE, ""))
-    user = plain_user(handler) if owner else None
+    is_own = owner and (not is_readable(handler) or has_token_of(handler, owner))
+    user = plain_user(handler) if is_own else None
     return user if user and user.id == owner.id else None
 
 
@@ -91,7 +115,15 @@ def clear_login_cookie(handler: Any, name: str | None = None) -> None:
     db.commit()
 
 
+def get_stopped_notebook(handler: Any, user_name: str, user_path: str) -> Any:
+    """JupyterLab's requests count as anonymous here, and it cannot show the login page."""
+    if handler.current_user is None and is_readable(handler):
+        return handler.non_get(user_name, user_path)
+    return plain_stopped(handler, user_name, user_path)
+
+
 def install() -> None:
+    UserUrlHandler.get = get_stopped_notebook
     BaseHandler.get_current_user_cookie = get_current_user_cookie
     BaseHandler.set_hub_cookie = set_hub_cookie
     BaseHandler.clear_login_cookie = clear_login_cookie

@@ -38,6 +38,7 @@ c.JupyterHub.activity_resolution = 300
 c.JupyterHub.upgrade_db = True
 saved_replies.install()
 browsers.install()
+c.JupyterHub.tornado_settings = browsers.SHIELD
 default_handlers += entrance.HANDLERS
 c.JupyterHub.allow_named_servers = True
 c.JupyterHub.named_server_limit_per_user = 3

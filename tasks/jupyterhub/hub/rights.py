@@ -28,7 +28,8 @@ SWEEP_S = 5
 NOTES = {
     "lost": "Your notebook was stopped because you are no longer in one of its groups. "
     "You can start it again.",
-    "gained": "You are in a new group. To use it in your notebook, stop that and start it again.",
+    "gained": "You are in a new group. To use it in your notebook, save your work and "
+    "restart the notebook under Home.",
 }
 
 # By login name. Whoever checks or changes a password holds it, so that no reset comes in between.

@@ -14,16 +14,47 @@ const CLASS = '/hub/class/optics'
 const ADMINS = 'config set --no-wait roles.jupyterhub.vars.jupyterhub_admins'
 const SSH =
   'ssh -i /root/vera -o BatchMode=yes -o StrictHostKeyChecking=accept-new -o IdentitiesOnly=yes vera@node3'
-/** With its visitor's rights, it asks for the marks and for a link, and shows the answers. */
-const PAGE = `<title>waiting</title><script>
-const tab = open('${CLASS}')
-tab.onload = async () => {
-  const _xsrf = tab.jhdata.xsrf_token
-  const marks = await fetch('${CLASS}/marks/details.csv?_xsrf=' + _xsrf)
-  const body = new URLSearchParams({ _xsrf, action: 'link', student: 'wim' })
-  const link = await fetch('${CLASS}', { method: 'POST', body })
-  document.body.innerHTML = '<p id="acted">marks ' + marks.status + ', link ' + link.status
-}</script>`
+/**
+ * With the rights of whoever is logged in, `act` looks for a token in each way that a page has. With
+ * each, it reads and changes marks, and asks for a link. It shows what has worked.
+ */
+const PAGE = `<title>waiting</title><body><script>
+const text = async (url, options) => (await fetch(url, options)).text()
+const inWindow = async (other) => {
+  for (let tries = 0; tries < 50 && !other.closed && !other.jhdata; tries++)
+    await new Promise((resolve) => setTimeout(resolve, 100))
+  return other.document.documentElement.outerHTML
+}
+const inFrame = (src) => new Promise((resolve) => {
+  const frame = Object.assign(document.createElement('iframe'), { src })
+  frame.onload = () => resolve(frame.contentDocument)
+  document.body.append(frame)
+})
+const ways = {
+  fetch: () => text('${CLASS}'),
+  'no-cors': () => text('${CLASS}', { mode: 'no-cors' }),
+  cache: () => text('${CLASS}', { cache: 'force-cache' }),
+  error: () => text('/hub/password', { method: 'POST' }),
+  window: () => inWindow(open('${CLASS}')),
+  frame: async () => (await inFrame('${CLASS}')).documentElement.outerHTML,
+  cookie: async () => (await inFrame('/hub/static/favicon.ico')).cookie,
+}
+async function act() {
+  const worked = []
+  for (const [way, read] of Object.entries(ways)) {
+    const _xsrf = /(?:xsrf_token: "|_xsrf=)([\\w-]+)/.exec(await read().catch(String))?.[1] ?? ''
+    const post = { method: 'POST', body: new URLSearchParams({ action: 'link', student: 'wim' }) }
+    for (const [what, path, options] of [
+      ['marks', '/marks/details.csv'], ['a change', '/assignments/one/mark', post], ['a link', '', post],
+    ]) {
+      const { status } = await fetch('${CLASS}' + path + '?_xsrf=' + _xsrf, { ...options, redirect: 'manual' })
+      // With 400 the hub has accepted the teacher, and the course has no such assignment.
+      if (status === 200 || status === 400) worked.push(what + ' by ' + way)
+    }
+  }
+  document.body.innerHTML = '<p id="acted">worked: ' + (worked.join(', ') || 'nothing')
+}
+act()</script>`
 /** Serves that page, and shows the request's cookies. */
 const PROGRAM = `import http.server as h, threading
 class Page(h.BaseHTTPRequestHandler):
@@ -61,6 +92,12 @@ async function openNotebook(page: Page): Promise<void> {
 
 const untilStatus = (page: Page, path: string, status: number) =>
   until(`${path} gives ${status}`, async () => (await page.request.get(path)).status() === status)
+
+const untilHome = (page: Page, text: RegExp) =>
+  until(`Home has ${text}`, async () => {
+    await page.goto('/hub/home')
+    return text.test(await page.innerText('body'))
+  })
 
 /** A token, a key, an SSH login, a scrontab line, and a waiting and a running job. */
 async function holdOthers(lab: ServicesLab) {
@@ -118,6 +155,7 @@ async function moveHub(lab: ServicesLab, page: Page): Promise<void> {
 export function ownAccountTests(test: Suite, lab: ServicesLab): void {
   invitationTests(test, lab)
   browserTests(test, lab)
+  logoutTests(test, lab)
   changeTests(test, lab)
   resetTests(test, lab)
   rightsTests(test, lab)
@@ -158,7 +196,7 @@ function browserTests(test: Suite, lab: ServicesLab): void {
       await runCell(student, `exec(${JSON.stringify(PROGRAM)}); 1`)
       const program = '/user/vera/proxy/8765/'
       const own = await student.goto(program)
-      assert.equal(await student.innerText('#acted'), 'marks 403, link 403')
+      assert.equal(await student.innerText('#acted'), 'worked: nothing')
       await untilStatus(teacher, '/hub/admin', 200)
       const token = await askHub(lab.node, '', 'vera', PASSWORD)
       for (const path of [program, `${program}?token=${token}`, '/user/vera/lab/tree/a.ipynb']) {
@@ -183,6 +221,25 @@ function browserTests(test: Suite, lab: ServicesLab): void {
       assert.equal((await script.request.get('/user/vera/api')).status(), 403)
       await script.goto('/user/vera/api/status')
       assert.match(script.url(), /\/hub\/login\?next=/)
+    }))
+}
+
+function logoutTests(test: Suite, lab: ServicesLab): void {
+  test("account: a page that is left open cannot use the hub as the browser's next person", () =>
+    inBrowser(async (browser) => {
+      const context = await browser.newContext({ ignoreHTTPSErrors: true, baseURL: lab.hubUrl })
+      await context.addCookies(await (await enter(browser, lab, 'vera')).context().cookies())
+      const [left, next] = [await context.newPage(), await context.newPage()]
+      await left.goto('/user/vera/proxy/8765/', { timeout: 0 })
+      await left.locator('#acted').waitFor({ timeout: 0 })
+      await context.clearCookies()
+      await context.addCookies(await (await enter(browser, lab, 'tom')).context().cookies())
+      assert.equal((await next.goto(CLASS, { timeout: 0 }))?.status(), 200)
+      await next.evaluate('refresh()')
+      await left.evaluate('act()')
+      assert.equal(await left.innerText('#acted'), 'worked: nothing')
+      // JupyterLab still learns that its notebook has stopped.
+      assert.equal(await left.evaluate("fetch('/user/tom/api').then((e) => e.status)"), 424)
     }))
 
   test("account: Logout ends that browser's session, terminal and kernel, and no other's", () =>
@@ -308,12 +365,20 @@ function rightsTests(test: Suite, lab: ServicesLab): void {
       )
       await page.goto('/hub/home')
       assert.match(await page.innerText('#group-note'), /no longer in one of its groups/)
+      await untilHome(page, /It is not running/)
+      await start(page)
       await timed(
         'a new group',
         'user add tom --groups optics,optics-teachers',
         () => untilStatus(page, '/hub/class', 200),
         () => untilThere(lab.node, "runuser -l tom -c 'srun -t1 id -Gn' | grep optics-teachers"),
       )
+      await untilHome(page, /You are in a new group/)
+      await page.getByRole('button', { name: 'Restart my notebook' }).click()
+      await page.locator('#spawn_form').waitFor()
+      await start(page)
+      const pod = 'kubectl -n jupyter exec $(kubectl -n jupyter get pods -o name | grep tom)'
+      assert.match(await lab.node.read(`${pod} -- id -Gn`), /optics-teachers/)
       await lab.operator.operated('user remove tom vera wim')
     }))
 }
