@@ -35,7 +35,9 @@ def released(course: str, name: str) -> Path:
 
 def own_folder(course: str, name: str) -> Path:
     """The student's copy. It keeps its name when the assignment gets another."""
-    folders = [Path.home() / course / each for each in names_of(course, released(course, name).name)]
+    folders = [
+        Path.home() / course / each for each in names_of(course, released(course, name).name)
+    ]
     return next((each for each in folders if each.is_dir()), folders[0])
 
 

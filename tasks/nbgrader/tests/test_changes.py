@@ -186,7 +186,9 @@ def test_a_student_keeps_their_folder_and_feedback_through_a_new_name(marked, mo
     marked.do("feedback")
     marked.do("rename", new="ps2")
     top = marked.root.parent
-    monkeypatch.setattr(student.submissions, "folder_for", lambda *_, **__: top / "submissions/lise@1000")
+    monkeypatch.setattr(
+        student.submissions, "folder_for", lambda *_, **__: top / "submissions/lise@1000"
+    )
     assert student.fetch(asked | {"name": "ps2"}) == "physics/ps1"
     assert student.list_assignments(asked) == [
         {"name": "ps2", "names": ["ps2", "ps1"], "is_fetched": True, "feedback": ["p"]}
