@@ -1,4 +1,4 @@
-// (Campaign.) Handouts, receipts, marks and saved notebooks in a browser, with the real hub on one node.
+// (Campaign.) Handouts, receipts, marks and saved notebooks, with the real hub on one node.
 import type { Browser } from 'playwright-core'
 import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { labSuite } from '../harness.ts'

@@ -67,8 +67,8 @@ function releaseTests(test: Suite, lab: CourseLab, pages: Visitors): void {
     const { ada } = pages
     await ada.goto(CLASS)
     await create(ada, 'hw ')
-    const helper = `### BEGIN SOLUTION\n${RIGHT}\n### END SOLUTION`
-    const change = `cd ${SOURCE}; echo '${helper}' >helper.py; sed -i 's/== 9/== -9/' hw.ipynb`
+    const solved = `### BEGIN SOLUTION\n${RIGHT}\n### END SOLUTION`
+    const change = `cd ${SOURCE}; echo '${solved}' >helper.py; sed -i 's/== 9/== -9/' hw.ipynb`
     await lab.as('ada', change)
     await link(ada, "Preview the students' version").click()
     await ada.getByText('Students get these files').waitFor()
