@@ -13,6 +13,8 @@ export function ensurePythonTools(group = 'dev'): Promise<string> {
   const pins = readFileSync(project, 'utf8').match(/[\w-]+==[\w.]+/g)
   const options = ['--quiet', '--root-user-action=ignore', '--group', `${project}:${group}`]
   return cached('python-tools', [pins, group, PYTHON], async (folder) => {
-    await $`${PYTHON} -m pip install ${options} --target ${folder}`
+    // After pip, pyenv's launcher takes a lock, and fails if another run holds it for a minute.
+    const python = (await $`${PYTHON} -c 'import sys; print(sys.executable)'`).stdout.trim()
+    await $`${python} -m pip install ${options} --target ${folder}`
   })
 }
