@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import os
 import socket
+import ssl
 import struct
+import sys
 from contextlib import suppress
 from typing import Any
 
@@ -55,3 +57,22 @@ def dask_setup(node: Any) -> None:
         return serve(stream, address) if peer_uid(stream.socket) == os.getuid() else refuse(stream)
 
     node.http_server.handle_stream = handle_stream
+
+
+def allow_abrupt_ends(security: Any) -> None:
+    """Dask closes TLS without notice. OpenSSL 3.6 answers with an alert, which cannot be sent, and
+    then fails other connections with that error. Messages have lengths, so none is cut unnoticed."""
+    plain = security._get_tls_context
+
+    def get_tls_context(*args: Any, **more: Any) -> Any:
+        context = plain(*args, **more)
+        if context is not None:
+            context.options |= getattr(ssl, "OP_IGNORE_UNEXPECTED_EOF", 0)
+        return context
+
+    security._get_tls_context = get_tls_context
+
+
+# At the import, as the sockets listen before `dask_setup`.
+with suppress(KeyError, AttributeError):
+    allow_abrupt_ends(sys.modules["distributed.security"].Security)
