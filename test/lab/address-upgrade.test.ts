@@ -44,9 +44,9 @@ test("a revocation replaces the name's host key, and not the nodes'", async () =
   const keyAt = (host: string) => lab.node.read(`ssh-keyscan -qt ed25519 ${host} || :`)
   const [shared, own] = [await keyAt(spareAddress(lab)), await keyAt(lab.node.ipv4)]
   assert.match(shared, /ssh-ed25519/)
-  // Two nodes have no majority without one of them. Every kind of revocation has the same effect.
+  // Two nodes have no majority without one of them. A seed with its nodes counts as a node.
   await lab.operate('seed create lost -o /root/lost.yml')
-  await lab.operate('seed revoke lost')
+  await lab.operate('seed revoke lost --take-admitted')
   await until('a new key', async () => ![shared, ''].includes(await keyAt(spareAddress(lab))))
   assert.equal(await keyAt(lab.node.ipv4), own)
 })
