@@ -151,7 +151,7 @@ export function regradingTests(test: Suite, lab: CourseLab): void {
     const grade = `cd ${TEACHERS}; nbgrader collect ps1 --even-late; nbgrader autograde ps1 2>&1`
     assert.match(
       await lab.as('emmy', grade),
-      /lynn: 0 of 3, not marked yet, late, p.ipynb is damaged/,
+      /lynn: 0 of 3, not marked yet, late, .*p.ipynb is damaged/,
     )
     assert.match(await marks(lab), /otto 3.0 late/)
     const feedback = 'nbgrader generate_feedback ps1; nbgrader release_feedback ps1'

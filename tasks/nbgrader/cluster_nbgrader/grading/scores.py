@@ -76,9 +76,10 @@ def scores_of(restored: Restored, replaced: list[str]) -> dict[str, Score]:
     causes = [f"the student's {each} was replaced by yours" for each in replaced]
     is_code_replaced = any(each.endswith((".py", ".R", ".r")) for each in replaced)
     causes += restored.remarks
-    scores = {}
+    scores, first_error = {}, ""
     for number, cell in enumerate(restored.notebook.cells, 1):
-        causes += filter(None, [foreign_cause(cell, number)])
+        # Later errors mostly follow from the first.
+        first_error = first_error or foreign_cause(cell, number)
         about = cell.metadata.get("nbgrader", {})
         if "points" not in about:
             continue
@@ -86,6 +87,7 @@ def scores_of(restored: Restored, replaced: list[str]) -> dict[str, Score]:
         if about["solution"] or about["task"] or cell.cell_type != "code":
             score = Score(0 if name in restored.blank else None, restored.doubts.get(name, ""))
         elif (score := test_score(cell)).points != about["points"] or is_code_replaced:
-            score.doubt = score.doubt or "; ".join(list(dict.fromkeys(causes))[:3])
+            found = dict.fromkeys(filter(None, [first_error, *causes]))
+            score.doubt = score.doubt or "; ".join(list(found)[:3])
         scores[name] = score
     return scores
