@@ -230,6 +230,10 @@ def new_course():
         # It starts a program that takes a second.
         patch.setattr(transaction.api, "get_alembic_version", lambda: "e43177bfe90b")
         patch.setenv("HOME", top)
+        # `pip install --target` puts nbconvert's templates there.
+        patch.setenv(
+            "JUPYTER_PATH", str(Path(transaction.api.__file__).parents[1] / "share/jupyter")
+        )
         patch.setenv("JUPYTER_CONFIG_PATH", str(ROLE / "config"))
         umask = os.umask(0o002)
         try:
