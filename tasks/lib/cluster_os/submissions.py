@@ -197,13 +197,15 @@ def present_names(course: str) -> dict[str, str]:
 def repetition(course: str, name: str, files: dict[str, bytes]) -> list[str]:
     """A warning if the last submission has the same files: the changes may not be saved."""
     own = folder_for(course, pwd.getpwuid(os.getuid()), is_own=True)
-    for last in submissions_in(own, name)[-1:]:
-        is_same = last.sizes.keys() - {SECRET} == files.keys()
-        if is_same and all(gradable.has_content(last.path / k, v) for k, v in files.items()):
-            return [
-                f"Nothing has changed since you handed in on {shown(last.at)}. "
-                "If you have worked on it since, save it."
-            ]
+    # The folders are closed while the service makes them for a class's first submission.
+    with suppress(OSError):
+        for last in submissions_in(own, name)[-1:]:
+            is_same = last.sizes.keys() - {SECRET} == files.keys()
+            if is_same and all(gradable.has_content(last.path / k, v) for k, v in files.items()):
+                return [
+                    f"Nothing has changed since you handed in on {shown(last.at)}. "
+                    "If you have worked on it since, save it."
+                ]
     return []
 
 

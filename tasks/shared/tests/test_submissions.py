@@ -192,6 +192,25 @@ def test_partial_work_gets_a_receipt_and_a_warning(ps1, files, warnings):
     assert "Nothing has changed since you handed in" in submit_path("physics", ps1)[1][-1]
 
 
+def test_work_arrives_while_the_receipts_cannot_be_read(ps1, monkeypatch):
+    def refuse(folder, *_):
+        if folder.parent.name == "receipts":
+            raise PermissionError
+        return []
+
+    edit(ps1, {"p.ipynb": SOLVED})
+    monkeypatch.setattr(submissions, "submissions_in", refuse)
+    assert submit_path("physics", ps1)[0].name == "ps1"
+
+
+def test_a_folder_with_a_former_name_counts_for_the_renamed_assignment(ps1):
+    outbound = submissions.outbound_of("physics")
+    (outbound / "ps1").rename(outbound / "ps2")
+    submissions.names_file("physics").write_text('{"ps1": "ps2"}')
+    edit(ps1, {"p.ipynb": SOLVED})
+    assert submit_path("physics", ps1)[0].name == "ps2"
+
+
 def test_an_assignment_cannot_pass_for_other_work(ps1):
     edit(ps1, {"p.ipynb": SOLVED, "mine.ipynb": SOLVED, "ps1.pdf": "1", "cut.ipynb": "{"})
     for path, reason in {
