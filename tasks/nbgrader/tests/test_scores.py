@@ -147,3 +147,11 @@ def test_a_late_penalty_follows_the_deadline(released):
     assert "out of date" in released.do("extension", student="lise", day="2027-01-11", time="")
     released.do("grade")
     assert released.result("lise") == (2, FINAL)
+
+
+def test_an_answer_for_marking_by_hand_names_an_error_of_the_sandbox(course):
+    course.write([cell("answer", "plot()", grade=True, solution=True, points=1)])
+    course.do("release")
+    course.hand_in("lise", "open('/shared/x')")
+    course.do("grade")
+    assert course.notes("lise") == "cell answer opens a file that the sandbox lacks"

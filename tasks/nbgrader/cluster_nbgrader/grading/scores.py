@@ -85,7 +85,8 @@ def scores_of(restored: Restored, replaced: list[str]) -> dict[str, Score]:
             continue
         name = about["grade_id"]
         if about["solution"] or about["task"] or cell.cell_type != "code":
-            score = Score(0 if name in restored.blank else None, restored.doubts.get(name, ""))
+            doubt = restored.doubts.get(name) or foreign_cause(cell, number)
+            score = Score(0) if name in restored.blank else Score(None, doubt)
         elif (score := test_score(cell)).points != about["points"] or is_code_replaced:
             found = dict.fromkeys(filter(None, [first_error, *causes]))
             score.doubt = score.doubt or "; ".join(list(found)[:3])
