@@ -1,11 +1,13 @@
 """No action changes a mark unasked, and the history undoes it."""
 
+import sqlite3
 import sys
+from contextlib import closing
 
 import pytest
 from cluster_os.system import Failure
 
-from .course import WRONG, student
+from .course import WRONG, student, transaction
 
 LATE = "2027-01-25 12:00"
 
@@ -198,3 +200,13 @@ def test_a_student_keeps_their_folder_and_feedback_through_a_new_name(marked, mo
     monkeypatch.undo()
     marked.mark("lise", 2)
     assert student.standing(asked)["ps2"]["is_stale"]
+
+
+def test_a_mark_above_its_maximum_from_the_last_release_is_not_final(marked):
+    with closing(sqlite3.connect(marked.root / "gradebook.db")) as book:
+        book.executescript("""drop table cluster_os_facts_v1; drop table cluster_os_history_v1;
+            update grade set manual_score = 4 where manual_score = 1""")
+    transaction.connected.cache_clear()
+    assert marked.result("lise") == (4, "out of date")
+    assert "a mark exceeds" in marked.do("grade")
+    assert marked.result("lise") == (3, "not marked yet")

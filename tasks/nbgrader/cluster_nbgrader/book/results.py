@@ -24,6 +24,12 @@ NOT_MARKED, MARKED = "not marked yet", "marked"
 RETURNED, UNRECORDED = "returned", "returned, perhaps with earlier marks"
 # The teacher has taken the work of the time `at`, and passed over all other work up to `until`.
 Choice = dict[str, str]
+# Release 1.1 kept a mark when its question got fewer points.
+EXCESS = """select 1 from submitted_assignment s join submitted_notebook n on n.assignment_id = s.id
+    join grade g on g.notebook_id = n.id
+    left join grade_cells c on c.id = g.cell_id left join task_cells t on t.id = g.cell_id
+    where s.assignment_id = ? and s.student_id = ?
+    and coalesce(g.manual_score, g.auto_score) > coalesce(c.max_score, t.max_score)"""
 
 
 @dataclass
@@ -94,10 +100,15 @@ def grading_of(book: Book, assignment: Any, login: str, row: Any) -> dict[str, A
     record = read_json(record_of(book.coursedir, login, assignment.name)) or {"is_done": True}
     has_copy = folder_of(book.coursedir, "autograded", login, assignment.name).is_dir
     is_graded = record["is_done"] and (row.timestamp or has_copy())
-    return {"tests": None, "doubts": {}, "notes": record.get("notes", [])} if is_graded else None
+    if not is_graded:
+        return None
+    excess = book.sql.execute(EXCESS, [assignment.id, login]).fetchall()
+    return {"tests": None, "notes": record.get("notes", []), "has_excess": bool(excess)}
 
 
 def why_outdated(book: Book, assignment: Any, grading: dict[str, Any], due: datetime | None) -> str:
+    if grading.get("has_excess"):
+        return "a mark exceeds its question's points"
     tests = book.facts.get("tests", assignment.id)
     if tests and (grading["tests"] or tests["first"]) != tests["digest"]:
         return "the tests have changed"

@@ -41,6 +41,8 @@ def save_scores(book: Book, assignment: Any, login: str, attempt: Attempt) -> di
             points = score.points and min(score.points, grade.max_score)
             if grade.manual_score is None:
                 grade.needs_manual_grade = points is None or bool(score.doubt)
+            elif grade.manual_score > grade.max_score:
+                grade.manual_score, grade.needs_manual_grade = grade.max_score, True
             elif is_same_work and grade.auto_score != points:
                 # The teacher has overruled another result of the test.
                 grade.needs_manual_grade = True
