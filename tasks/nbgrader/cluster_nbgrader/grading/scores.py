@@ -18,6 +18,7 @@ OWN_ERRORS = re.compile(
 OF_THE_SANDBOX = re.compile(r"No such file|cannot open|no package called|/shared/|resolve host")
 CAUSES = {
     "CellTimeoutError": "timed out",
+    "KeyboardInterrupt": "timed out",
     "NotRun": "did not end, as the notebook crashed or reached a limit",
     "ModuleNotFoundError": "needs a package that the assignment's kernel lacks",
     "FileNotFoundError": "opens a file that the sandbox lacks",
