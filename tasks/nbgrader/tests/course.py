@@ -95,7 +95,7 @@ def in_child(work):
         os._exit(code)
 
 
-def run_jobs(self):
+def run_jobs(self, *_):
     def run(task):
         os.chdir(task.with_suffix(".files"))
         sys.path.insert(0, os.getcwd())

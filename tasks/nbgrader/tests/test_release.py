@@ -3,11 +3,12 @@
 import json
 import os
 import re
+import subprocess
 
 import pytest
 from cluster_os.system import Failure
 
-from .course import RIGHT, TESTS, cell, cells, notebook
+from .course import RIGHT, TESTS, cell, cells, jobs, notebook
 
 REGION = f"### BEGIN SOLUTION\n{RIGHT}\n### END SOLUTION"
 
@@ -156,3 +157,14 @@ def test_a_teachers_own_lines_for_solutions_work(course):
     course.write(cells(solution=REGION.replace("BEGIN", "START")))
     assert not course.do("release")
     assert "x * x" not in (course.outbound / "ps1/p.ipynb").read_text()
+
+
+def test_a_full_queue_does_not_hold_up_a_release(course, monkeypatch):
+    def stay_queued(self, _):
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as sbatch:
+            self.wait(sbatch, 0)
+
+    monkeypatch.setattr(jobs.GradingJobs, "run", stay_queued)
+    course.write()
+    assert "could not be graded: no node has room" in course.do("release")
+    assert (course.outbound / "ps1/p.ipynb").is_file()

@@ -65,6 +65,8 @@ async function undoLast(teacher: Page): Promise<string> {
 function releaseTests(test: Suite, lab: CourseLab, pages: Visitors): void {
   test('marks: the preview shows every file, and a release first reports a wrong test', async () => {
     const { ada } = pages
+    // Their notebooks may hold all of the node's cores.
+    for (const each of ['lise', 'otto']) await lab.as(each, 'scancel --me')
     await ada.goto(CLASS)
     await create(ada, 'hw ')
     const solved = `### BEGIN SOLUTION\n${RIGHT}\n### END SOLUTION`

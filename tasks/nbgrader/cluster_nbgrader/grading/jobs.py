@@ -1,9 +1,11 @@
 """Runs notebooks as a SLURM job array. grade-job describes the files of a task."""
 
 import json
+import math
 import os
 import re
 import subprocess
+import time
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -54,7 +56,8 @@ class GradingJobs(LoggingConfigurable):
         self.count += 1
         return task
 
-    def run(self) -> None:
+    def run(self, patience_s: float = math.inf) -> None:
+        """Failure: no task has started within `patience_s`."""
         if self.count > MAX_TASKS:
             raise Failure(f"more than {MAX_TASKS} notebooks; choose some with --student 'a*'")
         name = f"nbgrader-{self.folder.name}"
@@ -66,18 +69,21 @@ class GradingJobs(LoggingConfigurable):
         script = [HERE.parents[1] / "grade-job", self.folder, HERE / "runner.py", self.seconds]
         with subprocess.Popen(["sbatch", "--wait", *options, *map(str, script)]) as sbatch:
             try:
-                self.wait(sbatch)
+                self.wait(sbatch, time.monotonic() + patience_s)
             except BaseException:
                 subprocess.run(["scancel", "--me", f"--name={name}"], check=False)
                 raise
             finally:
                 sbatch.terminate()
 
-    def wait(self, sbatch: subprocess.Popen[bytes]) -> None:
+    def wait(self, sbatch: subprocess.Popen[bytes], start_by: float) -> None:
         shown = -1
         while shown < self.count and sbatch.returncode is None:
             with suppress(subprocess.TimeoutExpired):
                 sbatch.wait(3)
-            if (done := sum(each.endswith(".result") for each in os.listdir(self.folder))) != shown:
+            names = os.listdir(self.folder)
+            if time.monotonic() > start_by and not any(each.endswith(".log") for each in names):
+                raise Failure("no node has room for the job now")
+            if (done := sum(each.endswith(".result") for each in names)) != shown:
                 self.log.info("%d of %d notebooks have run", done, self.count)
             shown = done

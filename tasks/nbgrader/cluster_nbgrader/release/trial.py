@@ -11,6 +11,8 @@ from ..grading.scores import errors_of, title_of
 from ..notebooks import apply
 from ..scratch import scratch_folder
 
+# A class whose notebooks fill the room must not keep its teacher from releasing.
+PATIENCE_S = 45
 CURES = {
     "Your solution": "Correct the test or the solution",
     "The blank version": "Look for a solution that goes out, or a test that checks nothing",
@@ -48,8 +50,8 @@ def trial(parent: Any, name: str, tests: Tests) -> list[str]:
             # Only a student's changes matter.
             attempts[who].replaced = []
             attempts[who].add_to(jobs)
-        jobs.run()
         try:
+            jobs.run(PATIENCE_S)
             for attempt in attempts.values():
                 attempt.take_outputs()
                 for each in attempt.notebooks.values():
