@@ -22,7 +22,9 @@ const SOURCE = JSON.stringify({
     cell('hidden', '### BEGIN HIDDEN TESTS\nassert square(3) == 9\n### END HIDDEN TESTS', 2),
   ],
 })
-export const WRITE_SOURCE = `mkdir -p source/ps1; echo ${quoteWord(SOURCE)} >source/ps1/p.ipynb
+/** With the umask of a real login, which `runuser -l` lacks. */
+export const WRITE_SOURCE = `umask 002; mkdir -p source/ps1
+  echo ${quoteWord(SOURCE)} >source/ps1/p.ipynb
   echo 4 >source/ps1/data`
 export const RELEASE = `${WRITE_SOURCE}; nbgrader generate_assignment ps1; nbgrader release_assignment ps1`
 
