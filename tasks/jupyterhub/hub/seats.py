@@ -1,6 +1,6 @@
 """Decides who gets a seat, and keeps the codes with which a workshop claims them: decision 0052.
 
-Only one hub can save its database, so a seat is decided there. The node is told after the save.
+Only one hub can save its database, so it assigns the seats. It notifies its node after the save.
 """
 
 import hashlib

@@ -60,7 +60,13 @@ def test_the_command_collects_by_the_pages_rule(released):
     assert released.result("lise")[0] == 0
     released.hand_in("lise", at="2027-01-11 12:00")
     assert "--update collects it" in released.nbgrader("collect", "ps1")[1]
-    assert "collected, handed in Mon 25" in released.nbgrader("collect", "ps1", "--even-late")[1]
+    log = released.nbgrader("collect", "ps1", "--even-late")[1]
+    assert "collected, handed in Mon 25" in log
+
+
+def test_the_command_names_whom_taking_late_work_affects(marked):
+    marked.hand_in("lise", at=LATE)
+    assert 'lise: "1 of 5" becomes' in marked.nbgrader("collect", "ps1", "--even-late")[1]
 
 
 def test_an_extension_outlasts_a_deadline_that_passes_it(marked):

@@ -7,12 +7,7 @@ from traitlets.log import get_logger
 
 from .deadlines import deadline_of, move_deadline
 from .history import changing
-from .review import reviewed
-
-
-def warn(lines: list[str]) -> None:
-    for each in lines:
-        get_logger().warning("%s", each)
+from .review import reviewed, warn
 
 
 class RecordedBook(Gradebook):

@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster_os.system import Failure
 from nbgrader.api import MissingEntry
+from traitlets.log import get_logger
 
 from . import history
 from .cells import settle_marks
@@ -19,6 +20,11 @@ from .transaction import Book, opened
 Ask = Callable[[list[str]], None]
 MOVED_LATER = f"""select 1 from {HISTORY} h where id > ? and assignment_id = ? and moves != '[]'
     and kind != 'undo' and not exists (select 1 from {FACTS} where id = 'undone/' || h.id)"""
+
+
+def warn(lines: list[str]) -> None:
+    for each in lines:
+        get_logger().warning("%s", each)
 
 
 def results_named(book: Book, name: str, student: str) -> dict[str, Result]:

@@ -17,7 +17,7 @@ from traitlets import Bool
 
 from ..book.history import Change, changing
 from ..book.results import Result, results_of, time_of
-from ..book.review import reviewed
+from ..book.review import reviewed, warn
 from ..book.students import add_students
 from ..book.transaction import folder_of, opened
 from ..notebooks import put
@@ -50,7 +50,7 @@ class Collect(default.Exchange, abc.ExchangeCollect):
     def start(self) -> None:
         top, name = self.coursedir, self.coursedir.assignment_id
         if self.even_late:
-            with reviewed(top, "choice", name, lambda _: None) as change:
+            with reviewed(top, "choice", name, warn) as change:
                 choose_latest(change, top.student_id)
         with opened(top) as book:
             results = results_of(book, book.assignment_named(name))

@@ -15,7 +15,7 @@ from nbgrader.converters import GenerateAssignment
 
 from ..book.cells import Template, save_cells, template_of
 from ..book.history import Change
-from ..book.review import reviewed
+from ..book.review import reviewed, warn
 from ..book.transaction import folder_of
 from ..grading.kernels import MINIMAL, kernel_for, sandbox_kernels
 from ..grading.released_tests import Tests, frozen_folder, ignored_in, stored_tests
@@ -48,15 +48,11 @@ class Generate(GenerateAssignment):
                 continue
             with scratch_folder(top.root) as scratch:
                 draft = self.draft(name, scratch)
-                self.warn(draft.notes + draft.doubts)
-                with reviewed(top, "release", name, self.warn) as change:
+                warn(draft.notes + draft.doubts)
+                with reviewed(top, "release", name, warn) as change:
                     change.lines.append(f"{name} is generated.")
                     self.store(change, draft.tests)
             self.log.info(change.lines[0])
-
-    def warn(self, lines: list[str]) -> None:
-        for each in lines:
-            self.log.warning("%s", each)
 
     def draft(self, name: str, scratch: Path) -> Draft:
         """Writes a copy of the source and the students' version into the scratch folder."""

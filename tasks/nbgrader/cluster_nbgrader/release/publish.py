@@ -9,7 +9,7 @@ from nbgrader.exchange import abc, default
 from traitlets import Bool
 
 from ..book.history import Change, changing
-from ..book.review import Ask, reviewed
+from ..book.review import Ask, reviewed, warn
 from ..book.transaction import opened
 from ..grading.released_tests import ignored_in, stored_tests
 from ..notebooks import copy_files, differing, files_in
@@ -53,8 +53,7 @@ class ReleaseAssignment(default.Exchange, abc.ExchangeReleaseAssignment):
             raise Failure(f"run this first: nbgrader generate_assignment {name}")
         if (outbound_of(top.course_id) / name).exists() and not self.force:
             raise Failure(f"{name} has been released before; --force replaces it")
-        for each in (findings := trial(self, name, tests)):
-            self.log.warning("%s", each)
+        warn(findings := trial(self, name, tests))
         if findings and not self.anyway:
             raise Failure("nothing was released; --anyway releases it as it is")
         with scratch_folder(top.root) as scratch, changing(top, "release", name) as change:
