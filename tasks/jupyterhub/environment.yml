@@ -10,6 +10,7 @@ dependencies:
   - jupyter-server-proxy
   - jupyterlab-git
   - nbgitpuller
+  - papermill
   # JupyterHub's requirements beyond JupyterLab's: the lock's pip lines are installed without theirs.
   - aiodns
   - aiohttp
