@@ -66,7 +66,7 @@ async function signedSum(release: CloudRelease): Promise<string> {
 
 function refusal(message: string): ClusterError {
   return new ClusterError('LAB', message, {
-    hint: 'UBUNTU_URL=URL names another release or mirror',
+    hint: 'UBUNTU_URL=URL names a mirror of 24.04, the only release for the image',
   })
 }
 

@@ -15,3 +15,6 @@
     - name: Release the environment
       file: {path: "{{ item }}", state: absent}
       loop: [/opt/cluster-os/nbgrader, /var/lib/cluster-os-environments/roles/nbgrader.json]
+
+    - name: Remove the sandbox's profile
+      file: {path: /etc/apparmor.d/cluster-os-nbgrader, state: absent}

@@ -25,6 +25,21 @@
 
     - name: Add nbgrader to JupyterLab
       file: {src: "{{ playbook_dir }}/config", dest: /opt/cluster-os/jupyter.d/nbgrader, state: link}
+
+    # Ubuntu denies a program without a profile all capabilities in its user namespaces.
+    - name: Read AppArmor's restriction of user namespaces
+      command: sysctl --ignore --values kernel.apparmor_restrict_unprivileged_userns
+      register: nbgrader_restriction
+      changed_when: false
+      check_mode: false
+
+    - name: Let the sandbox use user namespaces
+      copy: {src: sandbox.apparmor, dest: /etc/apparmor.d/cluster-os-nbgrader, mode: '0644'}
+      when: nbgrader_restriction.stdout == '1'
+      notify: Load the sandbox's profile
   handlers:
+    - name: Load the sandbox's profile
+      command: apparmor_parser --replace /etc/apparmor.d/cluster-os-nbgrader
+
     - name: Wake the role environments
       command: systemctl try-reload-or-restart cluster-os-environments.service # noqa command-instead-of-module

@@ -31,6 +31,8 @@ PLUGIN_KINDS = {
     "schedulertype": "sched",
     "taskplugin": "task",
 }
+# SLURM 25.11 still takes the old name in its settings.
+RENAMED = {"job_container": "namespace"}
 # Without its program, every job fails or drains its node.
 PROGRAMS = re.compile(r"(task|srun)?(prolog|epilog)(slurmctld)?|healthcheckprogram")
 # With these, a trial would touch the real controller's files, run programs or need a server.
@@ -120,7 +122,8 @@ def missing(line: str, state: Path) -> str:
     key, value = key_of(line), line.partition("=")[2].split("#")[0].strip().strip('"')
     if kind := PLUGIN_KINDS.get(key):
         for name in (each.strip().removeprefix(f"{kind}/") for each in value.split(",")):
-            if name.lower() not in ("", "none") and not glob.glob(f"{PLUGINS}/{kind}_{name}.so"):
+            files = (f"{PLUGINS}/{each}_{name}.so" for each in (kind, RENAMED.get(kind, kind)))
+            if name.lower() not in ("", "none") and not any(map(glob.glob, files)):
                 return f"there is no plugin {kind}/{name}"
     if PROGRAMS.fullmatch(key) and value.startswith("/") and not re.search(r"[*?%\s]", value):
         return "" if shutil.which(value) else f"there is no program {value}"

@@ -35,7 +35,8 @@ class Chores:
         items = api.call("GET", "/api/v1/nodes?resourceVersion=0")["items"]
         is_pending = [self._sync_node(api, item, view, plan) for item in items]
         names = [node.name for node in view.nodes.values()]
-        wanted = (names, plan, settings["worker_access"])
+        addresses = [node.ipv4 for node in view.nodes.values()]
+        wanted = (names, addresses, plan, settings["worker_access"])
         if wanted != self._done:
             self._distribution.keep_only(plan.nodes(view))
             bind(api, "proxy", "system:node-proxier", names)
@@ -44,7 +45,7 @@ class Chores:
                 api, "admin", "cluster-admin", names if settings["worker_access"] == "admin" else []
             )
             allow_selftest(api, names)
-            self._distribution.install_addons()
+            self._distribution.install_addons(api, view)
             self._done = wanted
         return any(is_pending)
 
@@ -56,7 +57,11 @@ class Chores:
         is_former_server = (
             node is not None and SERVER_LABEL in labels and node.id not in plan.servers
         )
-        is_other_machine = node is not None and known_as not in (None, node.id)
+        # After a restore, this server's Node has another machine's id. k3s would take its
+        # deletion for this server's removal from etcd.
+        is_other_machine = (
+            node is not None and node.id != view.me.id and known_as not in (None, node.id)
+        )
         has_departed = node is None and any(each.name == name for each in view.departed)
         if is_former_server or is_other_machine or has_departed:
             log(f"removing the node {name}")
@@ -76,7 +81,7 @@ class Chores:
         new_labels: dict[str, str | None] = {SERVER_LABEL: "true"} if is_unlabelled else {}
         if labels.get(TIER, "0") != str(node.tier):
             new_labels[TIER] = str(node.tier) if node.tier else None
-        if is_changed or known_as is None or new_labels:
+        if is_changed or known_as != node.id or new_labels:
             if is_down:
                 log(f"tainting {name}, which is down")
             metadata = {

@@ -8,6 +8,7 @@ from pathlib import Path
 from cluster_os.system import Failure, log
 from cluster_os.view import Node, View
 
+from .api import Api
 from .common import Settings
 from .join import Grant
 
@@ -61,7 +62,7 @@ class Distribution(ABC):
     def keep_only(self, servers: list[Node]) -> None:  # noqa: B027
         """Removes other members from etcd, where deleting their Node does not."""
 
-    def install_addons(self) -> None:  # noqa: B027
+    def install_addons(self, api: Api, view: View) -> None:  # noqa: B027
         """What the distribution does not bring by itself."""
 
     def last_snapshot(self) -> float:
@@ -74,7 +75,7 @@ class Distribution(ABC):
     @abstractmethod
     def snapshot(self) -> Path: ...
 
-    def keys_for(self, snapshot: Path, token: str | None) -> dict[str, str] | None:
+    def keys_for(self, snapshot: Path, token: Path | None) -> dict[str, str] | None:
         """The `keys` to replace, if the snapshot is of an earlier cluster."""
         if token is not None:
             raise Failure("--token is for k3s only")

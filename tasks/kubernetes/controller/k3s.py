@@ -3,6 +3,7 @@
 import hashlib
 import json
 import mmap
+import os
 import platform
 import re
 import secrets
@@ -12,19 +13,28 @@ import threading
 import time
 from pathlib import Path
 
-from cluster_os.system import PACKED, Failure, Waiting, link, read_json, read_text, run, write_file
+from cluster_os.system import PACKED, Failure, Waiting, read_json, read_text, run, write_file
 from cluster_os.view import Node, View
 
+from .api import Api
 from .common import API_PORT, STATE, Settings, read_settings, systemctl
 from .distribution import Distribution, put_aside
 from .join import Grant
 from .k3s_release import download, file_names, packed_files
 from .limits import KUBELET, server_mb
+from .node_names import long_names_block, resolvers_for_pods
 
 PROGRAM = Path("/usr/local/bin/k3s")
 CONFIG = Path("/etc/rancher/k3s/config.yaml")
 DATA = Path("/var/lib/rancher/k3s")
+KUBECTL = Path("/opt/cluster-os/kubernetes/bin/kubectl")
 SERVER = STATE / "server"
+# Without it, k3s replaces the node's servers by 8.8.8.8 if one of them is link-local.
+RESOLVERS = STATE / "resolv.conf"
+# The first lists the servers behind systemd-resolved's stub.
+NODE_RESOLVERS = (Path("/run/systemd/resolve/resolv.conf"), Path("/etc/resolv.conf"))
+# It starts a server's password from which that of the workers is derived.
+DERIVING = "v2-"
 ARCH = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
 RETRY_S = 600
 KUBELET_HEAD = {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration"}
@@ -38,6 +48,7 @@ def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -
         "node-name": me.name,
         "node-ip": me.ipv4,
         "flannel-iface": "cos0",
+        "resolv-conf": str(RESOLVERS),
         "token-file": f"{SERVER}/token" if is_server else f"{STATE}/agent-token",
         "kubelet-arg": kubelet,
     }
@@ -62,6 +73,17 @@ def config_of(me: Node, is_server: bool, via: Node | None, settings: Settings) -
 def password_of(token: str) -> str:
     """A full token is K10HASH::USER:PASSWORD, where the hash is of the cluster's authority."""
     return token.strip().rpartition(":")[2]
+
+
+def agent_password(password: str) -> str:
+    return hashlib.sha256(f"agent of {password}".encode()).hexdigest()
+
+
+def copy_program(source: Path, target: Path) -> None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    new = Path(shutil.copyfile(source, target.with_name(".k3s.new")))
+    new.chmod(0o755)
+    new.replace(target)
 
 
 class K3s(Distribution):
@@ -96,12 +118,13 @@ class K3s(Distribution):
         if paths != self._installed:
             images = DATA / "agent/images/k3s-airgap-images.tar.zst"
             for source, target in zip(paths, (PROGRAM, images), strict=True):
-                target.parent.mkdir(parents=True, exist_ok=True)
-                new = Path(shutil.copyfile(source, target.with_name(".k3s.new")))
-                new.chmod(0o755)
-                new.replace(target)
-            link(Path("/opt/cluster-os/kubernetes/bin/kubectl"), PROGRAM)
+                copy_program(source, target)
+            # This unpacks k3s, which it would otherwise do in the home of each user of kubectl.
+            run(PROGRAM, "kubectl", "version", "--client", timeout=600)
+            copy_program(DATA / "data/current/bin/k3s", KUBECTL)
             self._installed = paths
+        resolvers = next((read_text(path) for path in NODE_RESOLVERS if path.exists()), "")
+        write_file(RESOLVERS, resolvers_for_pods(resolvers))
         # The same on both architectures.
         programs = [settings["artifacts"].get(f"k3s_{arch}") for arch in ("amd64", "arm64")]
         return f"{settings['k3s']['version']} {programs}"
@@ -148,9 +171,10 @@ class K3s(Distribution):
             self._failure = (str(error), time.monotonic() + RETRY_S, release)
 
     def found(self, me: Node) -> None:
-        for path in (SERVER / "token", STATE / "agent-token"):
-            if not path.exists():
-                write_file(path, secrets.token_hex(32))
+        if not (SERVER / "token").exists():
+            password = DERIVING + secrets.token_hex(32)
+            write_file(STATE / "agent-token", agent_password(password))
+            write_file(SERVER / "token", password)
         self._write_config(me, True, None, read_settings())
         systemctl("start --no-block", "k3s")
         self._is_founding = True
@@ -179,7 +203,9 @@ class K3s(Distribution):
     def _write_config(
         self, me: Node, is_server: bool, via: Node | None, settings: Settings
     ) -> None:
-        write_file(CONFIG, json.dumps(config_of(me, is_server, via, settings), indent=2) + "\n")
+        # It holds no secret, and `k3s kubectl` warns a user who cannot read it.
+        config = json.dumps(config_of(me, is_server, via, settings), indent=2)
+        write_file(CONFIG, config + "\n", 0o644)
         drop_in = DATA / "agent/etc/kubelet.conf.d/50-cluster-os.conf"
         write_file(drop_in, json.dumps(KUBELET_HEAD | KUBELET) + "\n")
         write_file(STATE / "node.env", f"MODE={'server' if is_server else 'agent'}\n")
@@ -197,33 +223,59 @@ class K3s(Distribution):
         put_aside(DATA / "server")
         shutil.rmtree(SERVER, ignore_errors=True)
 
+    def install_addons(self, api: Api, view: View) -> None:
+        """The site's own keys in that ConfigMap stay."""
+        name = "coredns-custom"
+        manifest = {
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "metadata": {"name": name},
+            "data": {"cluster-os.server": long_names_block(view)},
+        }
+        api.apply(f"/api/v1/namespaces/kube-system/configmaps/{name}", manifest)
+
     def snapshot(self) -> Path:
         run(PROGRAM, "etcd-snapshot", "save", timeout=600)
         run(PROGRAM, "etcd-snapshot", "prune", timeout=600)
         return max(self.snapshots.iterdir(), key=lambda each: each.stat().st_mtime)
 
-    def keys_for(self, snapshot: Path, token: str | None) -> dict[str, str] | None:
-        """k3s moves the database away before it finds that the token is wrong."""
+    def keys_for(self, snapshot: Path, token: Path | None) -> dict[str, str] | None:
+        """k3s moves the database away before it finds that a token is wrong."""
         own = password_of(read_text(SERVER / "token"))
-        password = own if token is None else password_of(token)
+        password = own if token is None else password_of(token.read_text(errors="replace"))
         if not is_token_of(snapshot, password):
             whose = "this cluster's token" if token is None else "that token"
             raise Failure(
                 f"the snapshot was not made with {whose}, so nothing was changed; "
                 f"give the copy of {SERVER}/token from its time with --token FILE"
             )
-        return None if password == own else {"server/token": password}
+        if token is None or password == own:
+            return None
+        if password.startswith(DERIVING):
+            return {"server/token": password, "agent-token": agent_password(password)}
+        beside = token.with_name("agent-token")
+        if not beside.is_file():
+            raise Failure(
+                "that token is of a release before 1.2, so nothing was changed; "
+                f"put the copy of {STATE}/agent-token from its time into {token.parent}"
+            )
+        return {"server/token": password, "agent-token": password_of(read_text(beside))}
 
     def reset(self, me: Node, snapshot: Path | None) -> None:
         # It refuses while the configuration names a server.
         self._write_config(me, True, None, read_settings())
         restore = [f"--cluster-reset-restore-path={snapshot}"] if snapshot else []
-        run(PROGRAM, "server", "--cluster-reset", *restore, timeout=900)
+        # Its check for a token ignores `token-file`.
+        environment = os.environ | {"K3S_TOKEN": password_of(read_text(SERVER / "token"))}
+        run(PROGRAM, "server", "--cluster-reset", *restore, timeout=900, env=environment)
 
     def restore(self, me: Node, snapshot: Path) -> None:
         """k3s takes its authorities from the snapshot, where the token encrypts them."""
-        put_aside(DATA / "server")
-        self.reset(me, snapshot)
+        # The snapshot may lie in the folder that is put aside.
+        with tempfile.TemporaryDirectory(dir=STATE) as folder:
+            copy = Path(shutil.copy(snapshot, folder))
+            put_aside(DATA / "server")
+            self.reset(me, copy)
 
 
 def is_token_of(snapshot: Path, password: str) -> bool:

@@ -8,8 +8,21 @@ from .common import Settings
 SERVER_MB = 768
 # What a small server still leaves to pods: the hub and one notebook.
 MIN_PODS_MB = 1536
-# Under cgroup v2, kubelet would kill all processes of a container when one runs out of memory.
-KUBELET = {"singleProcessOOMKill": True, "podPidsLimit": 4096}
+KUBELET = {
+    # Under cgroup v2, kubelet would kill all processes of a container when one runs out of memory.
+    "singleProcessOOMKill": True,
+    "podPidsLimit": 4096,
+    # By default, a full /shared on the system disk would evict all pods.
+    "evictionHard": {
+        "memory.available": "100Mi",
+        "nodefs.available": "5%",
+        "imagefs.available": "5%",
+        "nodefs.inodesFree": "5%",
+        "imagefs.inodesFree": "5%",
+    },
+    # k3s would keep pods away until another tenth of the disk is free.
+    "evictionMinimumReclaim": {"nodefs.available": "0", "imagefs.available": "0"},
+}
 
 
 def memory_mb() -> int:

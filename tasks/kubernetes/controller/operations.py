@@ -154,8 +154,7 @@ def recover(file: Path | None, token_file: Path | None) -> None:
     if file is None and 2 * sum(node.is_up for node in plan.nodes(view)) > len(plan.servers):
         raise Failure("most servers are up, so a recovery needs --snapshot")
     distribution = distribution_of(member.distribution)
-    token = token_file.read_text(errors="replace") if token_file else None
-    if file and (keys := distribution.keys_for(file, token)):
+    if file and (keys := distribution.keys_for(file, token_file)):
         restore(file, keys, member, plan, view)
     else:
         with controller_stopped():

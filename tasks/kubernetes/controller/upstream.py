@@ -10,6 +10,7 @@ from cluster_os.system import Failure, Waiting, link, run, write_file
 from cluster_os.view import Node, View
 
 from . import pki
+from .api import Api
 from .common import API_PORT, KUBECONFIG, LOCAL_API, PODS, STATE, TOOL, Settings, systemctl
 from .distribution import SNAPSHOTS_KEPT, Distribution, put_aside
 from .join import Grant
@@ -156,7 +157,7 @@ class Upstream(Distribution):
             if url not in map(peer_url, servers):
                 etcdctl("member", "remove", f"{member['ID']:x}")
 
-    def install_addons(self) -> None:
+    def install_addons(self, api: Api, view: View) -> None:
         manifest = (TOOL / "upstream/coredns.yaml").read_text()
         kubectl = [f"{PROGRAMS}/bin/kubectl", f"--kubeconfig={KUBECONFIG}"]
         run(*kubectl, "apply", "--server-side", "--force-conflicts", "-f", "-", stdin=manifest)
@@ -207,14 +208,6 @@ def kubelet_config(me: Node, is_server: bool, settings: Settings) -> dict[str, o
         "clusterDomain": "cluster.local",
         "failSwapOn": False,
         "cgroupDriver": "systemd",
-        # As k3s. By default, a full /shared on the system disk would evict all pods.
-        "evictionHard": {
-            "memory.available": "100Mi",
-            "nodefs.available": "5%",
-            "imagefs.available": "5%",
-            "nodefs.inodesFree": "5%",
-            "imagefs.inodesFree": "5%",
-        },
         "imageGCHighThresholdPercent": 95,
         "systemReserved": {
             "cpu": str(settings["reserved_cpus"]),

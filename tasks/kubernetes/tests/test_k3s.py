@@ -27,6 +27,7 @@ def test_servers_and_agents_get_their_configuration_and_no_token_is_in_it(monkey
         "node-name": "node2",
         "node-ip": "10.77.0.2",
         "flannel-iface": "cos0",
+        "resolv-conf": f"{STATE}/resolv.conf",
         "kubelet-arg": ["system-reserved=cpu=6,memory=12000Mi"],
     }
     server = node | {

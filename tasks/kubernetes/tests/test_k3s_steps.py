@@ -1,18 +1,19 @@
 """What the controller writes for k3s, and which commands it gives in which order. k3s is not run."""
 
-import hashlib
 import json
 import os
 import subprocess
 import time
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
-from cluster_os.system import Failure, Waiting, write_file
+from cluster_os.system import Waiting, write_file
 from cluster_os.view import Node, View
 
 from ..controller import k3s, service
+from ..controller.node_names import resolvers_for_pods
 from ..controller.plan import Plan
 
 ROLE = Path(__file__).parent.parent
@@ -90,16 +91,57 @@ def test_a_node_that_imports_its_images_is_given_longer(late_s, is_starting, exp
     assert service.Service.is_registration_overdue(node) is expected
 
 
-def test_a_snapshot_needs_the_token_of_its_cluster(calls, tmp_path):
-    snapshot = tmp_path / "snapshot"
-    snapshot.write_text(f"\0/bootstrap/{hashlib.sha256(b'old').hexdigest()[:12]}\0")
-    write_file(k3s.SERVER / "token", "K10abc::server:new\n")
-    for token in (None, "wrong"):
-        with pytest.raises(Failure, match="nothing was changed.*--token FILE"):
-            k3s.K3s().keys_for(snapshot, token)
-    assert k3s.K3s().keys_for(snapshot, "K10def::server:old\n") == {"server/token": "old"}
-    write_file(k3s.SERVER / "token", "old")
-    assert k3s.K3s().keys_for(snapshot, None) is None
+def test_users_can_read_the_configuration_and_get_an_unpacked_kubectl(calls, tmp_path, monkeypatch):
+    for name in ("PROGRAM", "KUBECTL", "RESOLVERS"):
+        monkeypatch.setattr(k3s, name, tmp_path / name)
+    write_file(k3s.DATA / "data/current/bin/k3s", "unpacked")
+    write_file(tmp_path / "packed", "packed")
+    supplied = {f"k3s_{kind}{k3s.ARCH}": str(tmp_path / "packed") for kind in ("", "images_")}
+    k3s.K3s().install(View(ONE, {}), {"artifacts": supplied, "k3s": {"version": "1"}})
+    k3s.K3s().configure(TWO, False, ONE, SETTINGS)
+    assert calls == ["kubectl version --client"]
+    assert k3s.KUBECTL.read_text() == "unpacked"
+    assert [path.stat().st_mode & 0o777 for path in (k3s.KUBECTL, k3s.CONFIG)] == [0o755, 0o644]
+    assert config()["resolv-conf"] == str(k3s.RESOLVERS)
+    assert "nameserver " in k3s.RESOLVERS.read_text()
+
+
+def test_pods_return_as_soon_as_the_disk_has_room(calls):
+    k3s.K3s().configure(TWO, False, ONE, SETTINGS)
+    kubelet = json.loads((k3s.DATA / "agent/etc/kubelet.conf.d/50-cluster-os.conf").read_text())
+    assert kubelet["evictionMinimumReclaim"] == {"nodefs.available": "0", "imagefs.available": "0"}
+    assert {"memory.available", "nodefs.inodesFree"} < set(kubelet["evictionHard"])
+
+
+@pytest.mark.parametrize(
+    ("servers", "kept"),
+    [
+        (["fe80::1%2", "192.0.2.53", "2001:db8::53"], ["192.0.2.53", "2001:db8::53"]),
+        (["127.0.0.53", "169.254.1.1", "nonsense"], ["10.43.0.0"]),
+    ],
+)
+def test_pods_get_the_name_servers_that_they_can_reach_and_no_public_one(servers, kept):
+    def text(addresses):
+        return "search example.edu\n" + "".join(f"nameserver {each}\n" for each in addresses)
+
+    assert resolvers_for_pods(text(servers)) == text(kept)
+
+
+def test_pods_get_the_mesh_address_for_a_nodes_long_name():
+    api = Mock()
+    k3s.K3s().install_addons(api, View(ONE, {ONE.id: ONE, TWO.id: TWO}))
+    path, manifest = api.apply.call_args.args
+    assert path == "/api/v1/namespaces/kube-system/configmaps/coredns-custom"
+    assert manifest["data"]["cluster-os.server"].split() == [
+        *["node1.cluster.local:53", "node2.cluster.local:53", "{", "hosts", "/dev/null", "{"],
+        *["10.77.0.1", "node1.cluster.local", "10.77.0.2", "node2.cluster.local", "ttl", "30"],
+        *["}", "}"],
+    ]
+
+
+def test_k3s_gets_the_iptables_that_removes_its_rules():
+    packages = (ROLE / "vars.yml").read_text().partition("kubernetes_packages:")[2].split("}}")[0]
+    assert "'iptables'" in packages.partition("== 'upstream' else")[2]
 
 
 def test_a_container_gets_the_native_snapshotter():

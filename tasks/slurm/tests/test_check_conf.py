@@ -40,3 +40,10 @@ def test_a_queue_keeps_its_clusters_name(tmp_path: Path) -> None:
     (tmp_path / "clustername").write_text("cluster|17")
     assert check_conf.missing("ClusterName=Cluster", tmp_path) == ""
     assert "that of cluster" in check_conf.missing("ClusterName=room", tmp_path)
+
+
+def test_a_job_container_is_found_under_the_name_of_slurm_25_11(tmp_path: Path) -> None:
+    line = "JobContainerType=job_container/tmpfs"
+    assert blamed([line]) == [line]
+    (tmp_path / "namespace_tmpfs.so").touch()
+    assert blamed([line]) == []
