@@ -3,6 +3,7 @@
 import asyncio
 import hashlib
 import http.client
+import json
 import os
 import re
 import shutil
@@ -30,10 +31,13 @@ def channel_alias() -> str:
     return alias.rstrip("/") + "/"
 
 
+def address_of(line: str) -> str:
+    url = line.partition("#")[0]
+    return url if "://" in url else channel_alias() + url
+
+
 def download(line: str, folder: Path) -> Path:
-    url, _, expected = line.partition("#")
-    url = url if "://" in url else channel_alias() + url
-    expected = expected.removeprefix("sha256:")
+    url, expected = address_of(line), line.partition("#")[2].removeprefix("sha256:")
     name = urllib.parse.unquote(url.rsplit("/", 1)[1]).replace("/", "_")
     if not re.fullmatch(r"[0-9a-f]{32}|[0-9a-f]{64}", expected):
         raise Failure(f"the channel lists no hash for {name}", True)
@@ -106,6 +110,7 @@ def install(lines: list[str], prefix: Path, cache: Path, unpacked: Path) -> list
         asyncio.run(link())
     except (exceptions.InstallerError, exceptions.ExtractError, exceptions.IoError) as error:
         raise Failure(f"the packages cannot be installed: {error}") from error
+    name_channels(prefix, {path.name: line for path, line in zip(paths, lines, strict=True)})
     for old in folder.glob("*"):
         # Another build may remove it first.
         with suppress(FileNotFoundError):
@@ -115,6 +120,15 @@ def install(lines: list[str], prefix: Path, cache: Path, unpacked: Path) -> list
     # A package's folder is named by the hash that `download` has checked.
     sums = [path.parent.name if len(path.parent.name) == 64 else sha256_of(path) for path in paths]
     return comments + [f"{url}#{digest}" for url, digest in zip(urls, sums, strict=True)]
+
+
+def name_channels(prefix: Path, lines: dict[str, str]) -> None:
+    """Puts each package's address into its record, which conda exports. `lines`: by file name."""
+    for file in prefix.glob("conda-meta/*.json"):
+        record = json.loads(file.read_text())
+        if record.get("fn") in lines:
+            url = without_credentials(address_of(lines[record["fn"]]))
+            file.write_text(json.dumps(record | {"url": url, "channel": url.rsplit("/", 2)[0]}))
 
 
 def copy_licences(unpacked: Path, folder: Path) -> None:

@@ -54,6 +54,13 @@ test('a package may name its channel with a platform', () => {
   assert.deepEqual(packagesOf(lock()), ['conda-forge/noarch/a', 'mine/noarch/tool'])
 })
 
+test("a package's record names its channel, and not the builder's cache", () => {
+  const { read } = build({ 'e.yml': '{channels: [mine], dependencies: [tool]}' })
+  const { url, channel } = JSON.parse(read('conda-meta/tool-1-0.json')) as Record<string, string>
+  assert.equal(channel, `file://${channels}/mine`)
+  assert.ok(url?.startsWith(`${channel}/noarch/tool-1-0.`), url)
+})
+
 test('a file builds from its own channel without conda-forge, and without pip', () => {
   const text = `{channels: [${channels}/bare], dependencies: [python]}`
   const { lock, stdout } = build(

@@ -51,7 +51,7 @@ def export_conda(job: Job) -> Exported:
 
 
 def conda_lines(prefix: Path, job: Job) -> list[str]:
-    # The records in one of the cluster's environments name the builder's cache, not the channel.
+    # In an image of release 1.1, the records name the builder's cache, not the channel.
     text = read_settings(prefix / INFO / "lock.txt")
     if not text:
         argv: list[str | Path] = [find_program("micromamba", job), "list", f"--prefix={prefix}"]
