@@ -49,7 +49,7 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 
 def _load_jupyter_server_extension(server: Any) -> None:
     # The packed environment of an earlier release may have neither package.
-    if "SLURM_JOB_ID" in os.environ and find_spec("jupyter_server_proxy"):
+    if find_spec("jupyter_server_proxy"):
         restrict_proxy()
     if find_spec("nbgitpuller"):
         explain_wrong_links()

@@ -3,6 +3,7 @@
 import json
 import os
 import site
+from importlib import import_module
 from pathlib import Path
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
@@ -12,6 +13,8 @@ HERE = Path(__file__).parent
 RUNTIME = os.environ.get("JUPYTER_RUNTIME_DIR", "")
 # An empty object, after the proxy has passed it through str.format.
 NO_GALLERY = {"EXTENSIONS_GALLERY": "{{}}"}
+# Where "Open in Browser" leads. VS Code replaces {{port}}, and its own proxy is off.
+PORTS = {"VSCODE_PROXY_URI": "{base_url}proxy/{{{{port}}}}/"}
 
 site.addsitedir(str(HERE))
 c.ServerApp.jpserver_extensions = {"cluster_notebook": True}
@@ -36,6 +39,7 @@ c.ResourceUseDisplay.enable_prometheus_metrics = False
 if "SLURM_JOB_ID" in os.environ:
     c.KernelManager.transport = "ipc"
 
+c.ServerProxy.non_service_rewrite_response = import_module("cluster_ports").keep_redirect
 if prefix := json.loads(ENVIRONMENTS.read_text()).get("vscode", {}).get("prefix"):
     c.ServerProxy.servers = {
         "vscode": {
@@ -53,7 +57,7 @@ if prefix := json.loads(ENVIRONMENTS.read_text()).get("vscode", {}).get("prefix"
                 "--disable-proxy",
                 ".",
             ],
-            "environment": {} if "CLUSTER_OS_MARKETPLACE" in os.environ else NO_GALLERY,
+            "environment": PORTS | ({} if "CLUSTER_OS_MARKETPLACE" in os.environ else NO_GALLERY),
             "unix_socket": True,
             "timeout": 180,
             "launcher_entry": {"title": "VS Code", "icon_path": str(HERE / "editor.svg")},

@@ -1,11 +1,12 @@
 import errno
 import os
 import socket
+from types import SimpleNamespace
 
 import pytest
 
 from ..notebook.cluster_job_port import reserve
-from ..notebook.cluster_ports import own_host
+from ..notebook.cluster_ports import keep_redirect, own_host
 
 
 @pytest.mark.parametrize(
@@ -43,3 +44,21 @@ def test_no_other_user_gets_the_port_of_a_notebook_that_has_ended(options):
         with pytest.raises(OSError) as refusal:
             other.bind(address)
     assert refusal.value.errno == errno.EADDRINUSE
+
+
+@pytest.mark.parametrize(
+    ("path", "location", "expected"),
+    [
+        ("/user/a/proxy/80/sub", "/sub/?q=1", "/user/a/proxy/80/sub/?q=1"),
+        ("/user/proxy/1/proxy/80/", "http://localhost:80/x", "/user/proxy/1/proxy/80/x"),
+        ("/user/a/proxy/localhost:80/", "http://hub/x", "/user/a/proxy/localhost:80/x"),
+        ("/user/a/proxy/80/", "/user/a/proxy/80/x", "/user/a/proxy/80/x"),
+        ("/user/a/proxy/80/", "sub/", "sub/"),
+        ("/user/a/proxy/80/", "https://example.org/x", "https://example.org/x"),
+        ("/user/a/proxy/absolute/80/", "/x", "/x"),
+    ],
+)
+def test_a_redirect_within_a_program_stays_below_its_path(path, location, expected):
+    response = SimpleNamespace(headers={"Location": location})
+    keep_redirect(SimpleNamespace(path=path, host="hub"), response, 80)
+    assert response.headers["Location"] == expected
