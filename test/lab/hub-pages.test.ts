@@ -162,7 +162,7 @@ test('Cluster opens with what is free and my jobs, and no table scrolls on a pho
     await assertPage(page, /Free now.*My jobs.*My disk use.*Queue.*100.*50.*30 min ago/s)
     assert.equal(await page.locator('#services tr').count(), 0)
     const times = await page.locator('#mine [data-label=Time]').allInnerTexts()
-    assert.match(`${times.join(' ')} `, /^(0:\d\d:\d\d ){2,}$/)
+    assert.match(`${times.join(' ')} `, /^– (– )*0:\d\d:\d\d (0:\d\d:\d\d |– )*$/)
     const tables = "[...document.querySelectorAll('.table-responsive')]"
     assert.ok(await page.evaluate(`${tables}.every((e) => e.scrollWidth === e.clientWidth)`))
     await page.locator('#mine a').first().click()

@@ -23,6 +23,7 @@ from . import (
     gate_jobs,
     gate_keys,
     gate_lessons,
+    gate_own_jobs,
     gate_reports,
     gate_restore,
     gate_saved_work,
@@ -133,10 +134,7 @@ def answer(request: dict[str, Any]) -> object:
         case "query":
             return gate_jobs.job_state(account, int(request["job"]))
         case "job":
-            return gate_jobs.details(account, request["job"])
-        case "cancel-own":
-            gate_jobs.cancel(account, request["job"])
-            return None
+            return gate_own_jobs.ask(account, request["job"])
     raise Refusal("no such request")
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from cluster_os.system import Failure, run
 
-from . import gate_jobs, gate_lessons
+from . import gate_jobs, gate_lessons, gate_own_jobs
 from .gate_users import Account, account_of, as_user, settings
 
 CLOSED = re.compile("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
@@ -119,7 +119,7 @@ def disk(account: Account) -> Any:
 
 def report(name: str, user: str) -> object:
     if user:
-        own = {"queue": gate_jobs.queue, "ended": gate_jobs.ended, "disk": disk}
+        own = {"queue": gate_jobs.queue, "mine": gate_own_jobs.mine, "disk": disk}
         return own[name](account_of(user))
     common: dict[str, Callable[[], object]] = {
         "status": status,

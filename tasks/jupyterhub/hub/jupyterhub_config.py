@@ -8,6 +8,7 @@ import browsers
 import class_page
 import entrance
 import handout_pages
+import job_pages
 import overview
 import rights
 import saved_replies
@@ -63,7 +64,7 @@ default_handlers += [*overview.HANDLERS, ("/spawn-cancel", CancelHandler), ("/ke
 default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", CertificateHandler)]
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
 default_handlers += [("/restore", RestoreHandler), ("/join", seat_page.JoinHandler)]
-default_handlers += [*handout_pages.HANDLERS, *saved_work_page.HANDLERS]
+default_handlers += [*handout_pages.HANDLERS, *saved_work_page.HANDLERS, *job_pages.HANDLERS]
 c.JupyterHub.user_redirect_hook = handout_pages.from_git_pull
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
 c.JupyterHub.template_paths = ["/config/templates"]

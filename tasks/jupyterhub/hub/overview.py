@@ -1,4 +1,4 @@
-"""The page "Cluster", and the page of one job. They change nothing but the user's own jobs."""
+"""The page "Cluster"."""
 
 import asyncio
 import re
@@ -7,13 +7,11 @@ from typing import Any
 from urllib.parse import quote
 
 from jupyterhub.handlers import BaseHandler
-from node import CACHE, SETTINGS, ErrorPage, gate, report
+from node import SETTINGS, report
 from places import nodes_for
 from plots import plots_of, ticks_of
-from reasons import of_job
+from reasons import explain, of_job
 from tornado import web
-
-JOB = r"\d{1,10}(?:[_+]\d{1,10})?"
 
 
 class Page(BaseHandler):
@@ -24,7 +22,8 @@ class Page(BaseHandler):
 
     async def show(self, template: str, **values: object) -> None:
         self.set_header("Cache-Control", "no-store")
-        self.finish(await self.render_template(template, of_job=of_job, now=time.time(), **values))
+        values |= {"explain": explain, "of_job": of_job, "now": time.time()}
+        self.finish(await self.render_template(template, **values))
 
 
 class ClusterHandler(Page):
@@ -42,7 +41,7 @@ class ClusterHandler(Page):
             wanted |= {
                 "slurm": report("slurm", 5),
                 "queue": report("queue", 5, name),
-                "ended": report("ended", 10, name),
+                "mine": report("mine", 5, name),
             }
         if is_admin:
             wanted |= {"usage": report("usage", 300), "backups": report("backups", 300)}
@@ -54,23 +53,4 @@ class ClusterHandler(Page):
         await self.show("cluster.html", **found, plots=plots, ticks=ticks, is_admin=is_admin)
 
 
-class JobHandler(Page):
-    async def ask(self, ask: str, job: str) -> Any:
-        try:
-            return await gate(ask=ask, user=self.current_user.name, job=job)
-        except RuntimeError as error:
-            raise ErrorPage(f"Job {job}: {error}", 404) from error
-
-    @web.authenticated
-    async def get(self, job: str) -> None:
-        await self.show("job.html", job=await self.ask("job", job))
-
-    @web.authenticated
-    async def post(self, job: str) -> None:
-        await self.ask("cancel-own", job)
-        for name in ("queue", "ended"):
-            CACHE.forget((name, self.current_user.name))
-        self.redirect(f"{self.hub.base_url}cluster#mine")
-
-
-HANDLERS = [("/cluster", ClusterHandler), (f"/cluster/jobs/({JOB})", JobHandler)]
+HANDLERS = [("/cluster", ClusterHandler)]

@@ -50,7 +50,8 @@ def plots_of(series: dict[str, list[float | None]]) -> list[dict[str, Any]]:
         # Even, so that the middle of the axis is a whole number.
         top = fixed_top or 2 * max(1, math.ceil(highest / 2))
         lines = [
-            {"label": label, "path": path_of(points[label], top), "last": own[-1], "max": max(own)}
+            {"label": label, "path": path_of(points[label], top), "max": max(own)}
+            | {"last": points[label][-1]}
             for label, own in known.items()
             if own
         ]

@@ -1,19 +1,5 @@
-from ..controller.gate_jobs import duration, parse
 from ..hub import reasons
 from ..hub.plots import path_of, plots_of, ticks_of
-
-
-def test_a_job_name_cannot_forge_a_row():
-    text = "7_[3-9%2]<m>a|b\n8|c<m>PENDING<m>0:00<m>\n9<m><m>CANCELLED by 0<m>00:00:04<m>"
-    assert parse(text, "<m>", ["id", "name", "state", "time"]) == [
-        {"id": "7_[3-9%2]", "link": "7", "name": "a|b\n8|c", "state": "PENDING", "time": "0:00:00"},
-        {"id": "9", "link": "9", "name": "", "state": "CANCELLED", "time": "0:00:04"},
-    ]
-
-
-def test_times_have_one_format():
-    times = ["0:37", "1:02:03", "2-01:00:09", "INVALID"]
-    assert list(map(duration, times)) == ["0:00:37", "1:02:03", "49:00:09", "INVALID"]
 
 
 def test_the_time_axis_has_a_few_round_labels():
@@ -32,6 +18,11 @@ def test_a_cluster_without_slurm_has_no_plot_of_jobs():
         ("Use in %", 100),
         ("Nodes", 4),
     ]
+
+
+def test_a_plot_has_no_present_value_after_a_gap():
+    series = dict.fromkeys(["cpu", "memory", "running", "waiting"], [None]) | {"nodes": [3, None]}
+    assert [(e["last"], e["max"]) for e in plots_of(series)[0]["lines"]] == [(None, 3)]
 
 
 def test_a_reason_is_explained_and_an_unknown_one_is_kept():

@@ -7,24 +7,31 @@ import type { Suite } from '../../harness.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { DEADLINE_MS } from '../agents.ts'
 import { inBrowser, newPage } from '../browser.ts'
+import type { TestNode } from '../nodes.ts'
 import { untilThere } from '../wait.ts'
 
 const HUB = '/usr/share/cluster-os/tasks/jupyterhub'
 const PREFIX = '/opt/cluster-os/envs/role.jupyter/*'
 const PORT = 8888
 
-export async function installServer({ node, operator }: ServicesLab, port = PORT): Promise<void> {
-  await operator.configure(['vars', 'lan_ports'], `[${port}/tcp]`)
+/** One of the environments that the role jupyterhub would ask for. */
+export async function installEnvironment(node: TestNode, name: 'jupyter' | 'vscode') {
   const packed = await packedFor(['jupyterhub'])
   await copyPacked(
     node,
-    packed.filter((file) => file.endsWith('role.jupyter.env')),
+    packed.filter((file) => file.endsWith(`role.${name}.env`)),
   )
-  const request = 'src=environment.json.j2 dest=/var/lib/cluster-os-environments/roles/jupyter.json'
+  const template = name === 'jupyter' ? 'environment' : name
+  const request = `src=${template}.json.j2 dest=/var/lib/cluster-os-environments/roles/${name}.json`
   await node.read(`set -e; mkdir -p /var/lib/cluster-os-environments/roles
     cd ${HUB}; cluster-os exec all -i localhost, -c local -m template -a '${request}'
     systemctl reload-or-restart cluster-os-environments`)
-  await untilThere(node, `ls ${PREFIX}/bin/jupyter-lab`)
+  await untilThere(node, `grep -q envs/role.${name}/ /run/cluster-os-environments/roles.json`)
+}
+
+export async function installServer({ node, operator }: ServicesLab, port = PORT): Promise<void> {
+  await operator.configure(['vars', 'lan_ports'], `[${port}/tcp]`)
+  await installEnvironment(node, 'jupyter')
 }
 
 async function inLab(lab: ServicesLab, user: string, work: (page: Page) => Promise<void>) {

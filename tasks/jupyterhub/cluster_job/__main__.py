@@ -1,0 +1,5 @@
+from cluster_os.page_requests import serve
+
+from . import output, runs
+
+serve(runs.ACTIONS | {"output": output.read})
