@@ -26,6 +26,7 @@ def conf_of(plan: Plan, address: str, gather: str) -> str:
         "AccountingStorageType=accounting_storage/slurmdbd",
         f"AccountingStorageHost={address}",
         "AccountingStorageTRES=gres/gpu",
+        "AccountingStoreFlags=job_extra,job_script",
         "AccountingStorageEnforce=associations,limits,qos" if plan["has_limits"] else "",
         f"JobAcctGatherType=jobacct_gather/{gather}",
         "JobAcctGatherFrequency=task=10",
