@@ -42,6 +42,7 @@
         - /etc/systemd/system/cluster-os-environments-user.socket
         - /etc/systemd/system/cluster-os-environments-user@.service
         - /etc/profile.d/cluster-os-kernels.sh
+        - /etc/profile.d/zz-cluster-os-loaded.sh
         - /etc/profile.d/cluster-os-environments.sh
         - /opt/cluster-os/modules.sh
         - /opt/cluster-os/Rprofile

@@ -9,7 +9,7 @@ hooks: {backup: hooks/backup}
 
 commands:
   env:
-    about: "Conda environments on every node: add, list, show, share, unshare, remove, rollback, build"
+    about: "Conda environments on every node: add, list, show, export, share, unshare, remove, rollback, build"
     bundled: operator
     waits: true
     usage: "[action] [name] [file]"
@@ -17,6 +17,7 @@ commands:
       add NAME FILE: add a version from an environment.yml, a lock, a uv or pixi project, a venv, a conda environment or a packed file; science is built in, and needs no FILE
       list: list the environments and their versions
       show NAME: its state on each node
+      export NAME: print an environment.yml that conda builds anywhere; NAME/VERSION names an earlier version
       share NAME [GROUP]: let a group read one of yours; root names a user's as USER/NAME
       unshare NAME: make it private again
       rollback NAME: return to the previous version
@@ -30,7 +31,7 @@ commands:
       --dependency-group <name>: "add, build: include a dependency group of a pyproject.toml; may be repeated"
       --environment <name>: "add, build: the environment of a pixi project (default)"
       --rebuild: "add: solve again even if the file is unchanged"
-      --lock: "show: print the lock of the version in use"
+      --lock: "show: print the lock of the version in use, or of NAME/VERSION"
       --out <file>: "build: the file to write (NAME-VERSION.env)"
       --id <version>: "build: the version, to match the build for another architecture"
       --public: "share: with everybody, in place of a group"

@@ -36,6 +36,11 @@ if test "${CONDA_OVERRIDE_ARCHSPEC-}" = "${CLUSTER_OS_ARCHSPEC-}" && test -r /ru
   fi
 fi
 
+# modules.sh has that function.
+__cluster_os_not_activated() {
+  if command -v __cluster_os_end_job >/dev/null; then __cluster_os_end_job; fi
+}
+
 # Activation changes the calling shell, so it needs a function. Both prefer the user's own
 # installation: the one that has set CONDA_EXE or MAMBA_EXE, or that is first on the PATH.
 test "$(command -v conda)" = conda || conda() {
@@ -53,7 +58,8 @@ test "$(command -v conda)" = conda || conda() {
   fi
   case ${1-} in
     activate | deactivate | reactivate)
-      __cluster_os_code=$(PS1=${PS1-} command "${CONDA_EXE:-conda}" shell.posix "$@") || return
+      __cluster_os_code=$(PS1=${PS1-} command "${CONDA_EXE:-conda}" shell.posix "$@") ||
+        { __cluster_os_not_activated; return 1; }
       eval "$__cluster_os_code"
       hash -r
       ;;
@@ -68,7 +74,8 @@ test "$(command -v conda)" = conda || conda() {
 test "$(command -v micromamba)" = micromamba || micromamba() {
   case ${1-} in
     activate | deactivate | reactivate)
-      __cluster_os_code=$(PS1=${PS1-} command "${MAMBA_EXE:-micromamba}" shell "$@" --shell bash) || return
+      __cluster_os_code=$(PS1=${PS1-} command "${MAMBA_EXE:-micromamba}" shell "$@" --shell bash) ||
+        { __cluster_os_not_activated; return 1; }
       eval "$__cluster_os_code"
       hash -r
       ;;

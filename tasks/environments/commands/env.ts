@@ -44,6 +44,25 @@ export async function command(
   flags: EnvFlags,
   context: CommandContext,
 ): Promise<number> {
+  const [, base, id] = /^(.+)\/([0-9a-f]{10})$/.exec(name ?? '') ?? []
+  const version = id === undefined ? {} : { id }
+  if (act === 'export') {
+    if (name === undefined) throw usage('env export needs a name', 'cluster-os env export physics')
+    return run('show', base ?? name, file, { ...flags, ...version, isExport: true }, context)
+  }
+  if (act === 'show' && flags.lock === true) {
+    return run(act, base ?? name, file, { ...flags, ...version }, context)
+  }
+  return run(act, name, file, flags, context)
+}
+
+async function run(
+  act: string,
+  name: string | undefined,
+  file: string | undefined,
+  flags: EnvFlags,
+  context: CommandContext,
+): Promise<number> {
   refuseStray(`env ${act}`, { wait: CHANGES, timeout: CHANGES }, flags)
   waitLimitMs(flags)
   const takesFile = act === 'add' || act === 'build'

@@ -36,6 +36,8 @@ export interface EnvFlags extends ConfigFlags {
   readonly environment?: string
   readonly rebuild?: boolean
   readonly lock?: boolean
+  /** `env export` is a form of `env show`. */
+  readonly isExport?: boolean
   readonly public?: boolean
   readonly out?: string
   readonly id?: string

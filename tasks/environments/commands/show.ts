@@ -1,6 +1,6 @@
 // `list` and `show` of `cluster-os env` and `cluster-os data`.
 
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import {
   ClusterError,
   type CommandContext,
@@ -14,6 +14,8 @@ import {
   table,
 } from '../../../agent/src/cli/service-api.ts'
 import { DATA_SET, type Kind, kindOf, shownName, useLine } from './kinds.ts'
+import type { EnvFlags } from './operate.ts'
+import { portableFile } from './portable.ts'
 import { isInstalled, type NodeState, type VersionState, versionStates } from './state.ts'
 import { type Access, entriesOf, type View } from './view.ts'
 
@@ -104,11 +106,21 @@ function reasonOf({ node, state, error, neededCpuLevel }: NodeState): {
 export function showEnvironment(
   view: View,
   stored: string,
-  { json, lock }: { readonly json?: boolean; readonly lock?: boolean },
-  { write }: CommandContext,
+  { json, lock, isExport, id }: EnvFlags,
+  { write, writeError }: CommandContext,
 ): void {
   const [name, versions] = [shownName(stored), versionsOf(view, stored)]
-  if (lock === true) return write(lockOf(name, versions))
+  if (lock === true || isExport === true) {
+    const inUse = versions.find(({ state }) => state === 'in use')
+    const version = id ?? inUse?.version ?? ''
+    // A version that is no longer listed stays mounted for a while.
+    const prefix = join(dirname(versions[0]?.prefix ?? ''), version)
+    const files = filesOf(name, id, prefix)
+    if (isExport !== true) return write(escaped(files.lock))
+    const { text, notes } = portableFile(`${name}/${version}`, prefix, files)
+    for (const note of notes) writeError(`note: ${escapeLine(note)}\n`)
+    return write(escaped(text))
+  }
   const { access } = view.own.get(stored) ?? {}
   if (json === true)
     return write(`${escapeJson(JSON.stringify({ name, versions, ...access }, null, 2))}\n`)
@@ -123,14 +135,22 @@ export function showEnvironment(
   write(lines.map((line) => `${escapeLine(line)}\n`).join(''))
 }
 
-function lockOf(name: string, versions: readonly VersionState[]): string {
-  const { prefix } = versions.find(({ state }) => state === 'in use') ?? {}
-  const file = prefix && join(prefix, '.cluster-os/lock.txt')
-  // In a user's environment it may be a link to any file.
-  if (file && fileKind(file) === 'file' && realPath(file).startsWith(`${realPath(prefix)}/`)) {
-    return readText(file).split('\n').map(escapeLine).join('\n')
+const escaped = (text: string): string => text.split('\n').map(escapeLine).join('\n')
+
+function filesOf(
+  name: string,
+  id: string | undefined,
+  prefix: string,
+): { lock: string; activation: string } {
+  const read = (name: string): string => {
+    const file = join(prefix, '.cluster-os', name)
+    // In a user's environment it may be a link to any file.
+    const isInside = fileKind(file) === 'file' && realPath(file).startsWith(`${realPath(prefix)}/`)
+    return isInside ? readText(file) : ''
   }
-  throw new ClusterError('USAGE', `${name} is not mounted on this machine`, {
+  const lock = read('lock.txt')
+  if (lock !== '') return { lock, activation: read('activate.sh') }
+  throw new ClusterError('USAGE', `${name}${id ? `/${id}` : ''} is not mounted on this machine`, {
     hint: `run it on a node that has it: cluster-os env show ${name}`,
   })
 }
