@@ -113,6 +113,12 @@
 - name: Give salloc the jobs' network settings
   copy: {src: salloc, dest: /usr/local/bin/salloc, force: false, mode: '0755'}
 
+- name: Install the command that leads SSH into a job
+  copy: {src: cluster-os-job-ssh, dest: /usr/local/bin/cluster-os-job-ssh, mode: '0755'}
+
+- name: Install the script that adds an environment to a job's record
+  copy: {src: record-environment, dest: /etc/slurm/record-environment, mode: "{{ '0644' if slurm_extra_is_constraint else '0755' }}"}
+
 - name: Install the check that runs before a job
   copy: {src: prolog, dest: /etc/slurm/check-mounts, mode: '0755'}
 

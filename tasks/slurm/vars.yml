@@ -109,6 +109,8 @@ slurm_checks:
 slurm_conf: "{{ slurm_defaults | combine(slurm_power_saving if slurm_sleeps else {}, slurm_user_defaults, role_settings.slurm_settings) }}"
 # SLURM ignores the case of a key, and every command warns of one that is given twice.
 slurm_site_values: "{{ dict(role_settings.slurm_settings | map('lower') | zip(role_settings.slurm_settings.values())) }}"
+# Otherwise a job's field Extra names its environments.
+slurm_extra_is_constraint: "{{ 'extra_constraints' in slurm_site_values.schedulerparameters | default('') | string | lower }}"
 # One more than the highest index. Each waiting array costs the controller a bit for each index.
 slurm_array_size: 100001
 slurm_user_defaults: >-

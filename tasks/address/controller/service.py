@@ -67,6 +67,7 @@ class Address(Controller):
             "taken": [*taken, *([settings["address"]] if read_text(PROBLEM) else [])],
             "held": read_text(HELD) or None,
             "ssh": command and f"{command} (host key {self.fingerprint})",
+            "ssh_port": ssh.PORT if self.has_ssh else 22,
             "status": command or settings["names"][0],
             "protection": {"warnings": warnings},
         }
