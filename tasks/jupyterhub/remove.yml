@@ -4,10 +4,11 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Close the gate
+    - name: Close the sockets of the hub and the notebooks
       command: # noqa command-instead-of-module
-        cmd: systemctl disable --now cluster-os-jupyterhub-gate.socket
-        removes: /etc/systemd/system/cluster-os-jupyterhub-gate.socket
+        cmd: systemctl disable --now cluster-os-jupyterhub-{{ item }}.socket
+        removes: /etc/systemd/system/cluster-os-jupyterhub-{{ item }}.socket
+      loop: [gate, srun]
 
     - name: Free the ports 443 and 80
       command: # noqa command-instead-of-module

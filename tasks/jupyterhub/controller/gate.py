@@ -128,7 +128,7 @@ def answer(request: dict[str, Any]) -> object:
             submit = ["sbatch", "--parsable", f"--chdir={account.pw_dir}"]
             if asked := re.search(r"(?m)^#SBATCH .*--time=(\d+)", request["script"]):
                 submit += gate_lessons.sbatch_options(account.pw_name, int(asked[1]))
-            return as_user(account, *submit, stdin=request["script"])
+            return as_user(account, *submit, stdin=request["script"], env=request.get("variables"))
         case "cancel":
             return as_user(account, "scancel", str(int(request["job"])))
         case "query":

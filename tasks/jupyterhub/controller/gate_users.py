@@ -52,7 +52,12 @@ def ask_users(ask: str, request: dict[str, Any], *fields: str) -> Any:
 
 
 def as_user(
-    account: Account, *argv: str, stdin: str = "", codes: tuple[int, ...] = (0,), limit_s: int = 100
+    account: Account,
+    *argv: str,
+    stdin: str = "",
+    codes: tuple[int, ...] = (0,),
+    limit_s: int = 100,
+    env: dict[str, str] | None = None,
 ) -> str:
     name, path = account.pw_name, f"/usr/local/bin:{os.defpath}"
     ended = subprocess.run(
@@ -61,7 +66,7 @@ def as_user(
         user=account.pw_uid,
         group=account.pw_gid,
         extra_groups=os.getgrouplist(name, account.pw_gid),
-        env={"HOME": account.pw_dir, "USER": name, "LOGNAME": name, "PATH": path},
+        env=(env or {}) | {"HOME": account.pw_dir, "USER": name, "LOGNAME": name, "PATH": path},
         cwd="/",
         capture_output=True,
         check=False,

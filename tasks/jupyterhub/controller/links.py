@@ -52,4 +52,6 @@ def urls_of(settings: Values, view: View) -> list[str]:
 def for_pages(settings: Values, view: View) -> Values:
     """For hub/links.py. Without a value, a page takes the address that its visitor has used."""
     urls = [] if is_registered(settings) else urls_of(settings, view)
-    return {"urls": urls, "login": urls[0] if settings["name"] and len(urls) == 1 else ""}
+    login = urls[0] if settings["name"] and len(urls) == 1 else ""
+    ports = (each.get("ssh_port", 22) for each in view.published.get("address", {}).values())
+    return {"urls": urls, "login": login, "ssh_port": max(ports, default=22)}

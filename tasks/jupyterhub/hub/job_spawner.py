@@ -25,8 +25,10 @@ class JobSpawner(SlurmSpawner):
 
     async def run_command(self, cmd: str, input: str | None = None, env: object = None) -> str:
         ask, *job = cmd.split()
+        # They have the token, so they are not in the script, which the job's record keeps.
+        request = {"script": input, "variables": self.get_env()} if ask == "submit" else {}
         try:
-            answer = str(await gate(ask=ask, user=self.user.name, job="".join(job), script=input))
+            answer = str(await gate(ask=ask, user=self.user.name, job="".join(job), **request))
         except RuntimeError as error:
             if ask == "submit":
                 raise ErrorPage(f"SLURM has refused the job: {error}") from error
@@ -50,7 +52,6 @@ class JobSpawner(SlurmSpawner):
         return "waiting", f"Job {self.job_id} is queued"
 
     async def _get_batch_script(self, **_: object) -> str:
-        """The script holds the environment, which has the token: no argument list does."""
         options = self.options
         asked = [
             f"--cpus-per-task={math.ceil(options['cpus'])}",
@@ -63,7 +64,6 @@ class JobSpawner(SlurmSpawner):
             "#!/bin/bash",
             "#SBATCH --job-name=jupyter --constraint=jupyter --no-requeue --output=.jupyter-job.log",
             f"#SBATCH {' '.join(asked)}",
-            *(f"export {name}={shlex.quote(value)}" for name, value in self.get_env().items()),
             "mesh=$(ip -4 -brief address show cos0 | awk -F '[ /]+' '{ print $3 }')",
             'export JUPYTERHUB_SERVICE_URL="http://$mesh:0$JUPYTERHUB_SERVICE_PREFIX"',
             "export CLUSTER_OS_JOB_PORT=1",

@@ -18,6 +18,7 @@ import student_page
 from certificate import CertificateHandler, has_retired_authority, is_issued_by_cluster
 from cluster_hub import START_S, CancelHandler, ClusterSpawner
 from course_requests import courses_of, courses_taken
+from editor_page import EditorHandler
 from help_pages import HelpHandler
 from jupyterhub.handlers import default_handlers
 from keys import KeysHandler
@@ -65,6 +66,7 @@ default_handlers += [(HelpHandler.ROUTE, HelpHandler), (r"/cluster\.crt", Certif
 default_handlers += [*class_page.HANDLERS, *assignment_pages.HANDLERS, *student_page.HANDLERS]
 default_handlers += [("/restore", RestoreHandler), ("/join", seat_page.JoinHandler)]
 default_handlers += [*handout_pages.HANDLERS, *saved_work_page.HANDLERS, *job_pages.HANDLERS]
+default_handlers += [("/editor", EditorHandler)]
 c.JupyterHub.user_redirect_hook = handout_pages.from_git_pull
 c.JupyterHub.template_vars |= {"courses": courses_of, "courses_taken": courses_taken}
 c.JupyterHub.template_paths = ["/config/templates"]

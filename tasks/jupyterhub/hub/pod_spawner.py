@@ -15,11 +15,13 @@ from reasons import of_pod
 
 # hub.yaml.in allows these and no others. The user can read no more of them than in a job.
 SYSTEM = ["/usr", "/etc", "/opt/cluster-os", "/run/cluster-os-environments"]
-# Of roles that may be off: SLURM's credentials, restoring from the backup, handing in, and pip's cache.
+# Of roles that may be off: SLURM's credentials, srun, restoring, handing in, sharing, and pip's cache.
 OPTIONAL = [
     "/run/munge",
+    "/run/cluster-os-srun",
     "/run/cluster-os-backup",
     "/run/cluster-os-hand-in",
+    "/run/cluster-os-logins",
     "/var/cache/cluster-os-users",
 ]
 

@@ -36,7 +36,7 @@ c.ResourceUseDisplay.track_cpu_percent = True
 c.ResourceUseDisplay.enable_prometheus_metrics = False
 
 # Every user of a node can connect to a TCP port there. A pod has its ports to itself.
-if "SLURM_JOB_ID" in os.environ:
+if "CLUSTER_OS_JOB" in os.environ:
     c.KernelManager.transport = "ipc"
 
 c.ServerProxy.non_service_rewrite_response = import_module("cluster_ports").keep_redirect

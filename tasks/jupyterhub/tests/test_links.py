@@ -50,5 +50,5 @@ def test_the_links_follow_the_settings(changes: dict[str, Any], hosts: list[str]
 
 
 def test_the_sites_login_returns_to_the_name_once_the_operator_has_set_it() -> None:
-    assert for_pages(*cluster(OIDC)) == {"urls": [], "login": ""}
+    assert for_pages(*cluster(OIDC)) == {"urls": [], "login": "", "ssh_port": 22}
     assert for_pages(*cluster(OIDC | {"name": "hub.test"}))["login"] == "https://hub.test"

@@ -19,7 +19,7 @@ const EXERCISE = `set -ex
 module load demo
 echo 'int main() { return 0; }' | gcc -x c - -o /tmp/built && /tmp/built
 curl --version; conda --version; cluster-os env list
-srun true || true
+srun true
 sbatch --wait --job-name "${JOB_NAME}" job.sh
 sbatch --hold --job-name later --wrap true
 squeue --me; sacct
@@ -43,7 +43,6 @@ async function workInTerminal(lab: ServicesLab, page: Page): Promise<void> {
   await untilThere(lab.node, `test -s ${HANDOUT}/code`)
   const log = await lab.node.read(`cat ${HANDOUT}/log`)
   assert.equal(await lab.node.read(`cat ${HANDOUT}/code`), '0', log)
-  assert.match(log, /srun does not work in a notebook that runs in Kubernetes/)
   assert.match(log, /later student\. PD/)
 }
 

@@ -37,12 +37,12 @@ export function notebookTests(test: Suite, lab: ServicesLab): void {
       await stopNotebook(page)
       await startNotebook(page, 'SLURM', 'demo')
       const load =
-        "import numpy, os; print(numpy.load('squares.npy'), 'job', os.environ['SLURM_JOB_ID'])"
+        "import numpy, os; print(numpy.load('squares.npy'), 'job', os.environ['CLUSTER_OS_JOB'])"
       assert.match(await runCell(page, load), /^\[ 0 +1 +4 +9 16\] job \d+$/)
       await screenshot(page, 'notebook.png')
       const transport = "__import__('ipykernel').get_connection_info(unpack=True)['transport']"
       assert.equal(await runCell(page, `print(os.getuid(), ${transport})`), `${uid} ipc`)
-      const host = await runCell(page, "print(os.environ['SLURMD_NODENAME'])")
+      const host = await runCell(page, 'print(os.uname().nodename)')
       const node = lab.nodes.find(({ name }) => name === host) ?? lab.node
       await assertOwnPortsOnly(page, node)
       await assertPortOutlastsJob(node)

@@ -1,0 +1,7 @@
+"""The program of cluster-os-jupyterhub-srun@.service."""
+
+from pathlib import Path
+
+from cluster_os.launch import launch
+
+launch(Path(__file__).resolve().parent / "controller/pod_srun.py")
