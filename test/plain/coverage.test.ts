@@ -25,6 +25,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'certificate acme': 'needs an ACME server; lab/address/acme.ts runs it',
   'cluster-os certificate acme https://acme.example.edu/directory --email it@example.edu':
     'as certificate acme',
+  'folder leave': 'ends the login that runs it; lab/acceptance/shared-folders.ts runs it',
   'make verify': 'runs these tests; CI runs it',
   'https://NAME/hub/courses/physics/handouts/week1':
     'needs a browser; lab/course/handouts.ts opens such a link',

@@ -126,16 +126,18 @@ def bring_back(classes: Classes, course: str, request: Request) -> list[str]:
     return [f"{label(classes, user)} is back in {course}."]
 
 
-def team_named(course: str, text: str) -> str:
+def team_named(course: str, text: str, what: str = "team") -> str:
     name, room = "-".join(text.lower().split()), MAX_GROUP_NAME - len(course) - 1
     if not TEAM.fullmatch(name) or len(name) > room or name.endswith(TEACHERS):
-        raise Failure(f"A team's name has up to {room} of a to z, digits, - and _, such as team1")
+        raise Failure(
+            f"A {what}'s name has up to {room} of a to z, digits, - and _, such as {what}1"
+        )
     return name
 
 
 def check_new_team(classes: Classes, course: str, name: str) -> None:
     group = team_group(course, name)
-    is_taken = group["name"] in classes.names
+    is_taken = group["name"] in classes.names or group["name"] in classes.folders()
     with suppress(KeyError):
         is_taken |= grp.getgrnam(group["name"]).gr_gid != group["gid"]
     with suppress(KeyError):
@@ -150,7 +152,7 @@ def check_room(classes: Classes, newcomers: list[User]) -> None:
         if len(user["groups"]) + 2 > MAX_GROUPS:
             raise Failure(
                 f"{user['name']} would be in more than the {MAX_GROUPS} groups that /shared "
-                "allows, as each team is one for its students and teachers. Close a team first"
+                "allows, as each team and shared folder is one. Close a team or leave a folder first"
             )
 
 

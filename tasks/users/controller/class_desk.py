@@ -1,4 +1,4 @@
-"""Takes the teachers' requests, and holds each answer until this node's accounts have the change."""
+"""Takes teachers' and users' requests, and holds each answer until this node's accounts have the change."""
 
 import json
 import time
@@ -11,6 +11,7 @@ from cluster_os.page_requests import Question, Request
 from cluster_os.system import Failure, read_json, write_file
 from cluster_os.view import Values
 
+from . import folder_actions
 from .class_actions import ACTIONS
 from .classes import Classes
 from .store import Store
@@ -41,12 +42,31 @@ class ClassDesk:
         write_file(class_changes.PUBLISHED, json.dumps(changes, sort_keys=True))
 
     def answer(self, request: Request) -> object:
-        with self.lock:
-            classes, before = self.classes(), self.store.records
+        def act(classes: Classes) -> object:
             if (course := request["course"]) not in classes.courses:
                 raise Failure(f"The course {course} is not on this node yet. Try again in a minute")
+            return ACTIONS[request["action"]](classes, course, request)
+
+        return self.change(act)
+
+    def answer_user(self, uid: int | None, request: Request) -> object:
+        """About shared folders. `uid`: the caller's, if that is a user of the cluster."""
+        if request.get("action") == "share":
+            request = request | {"on_disk": " ".join(folder_actions.names_on_disk())}
+
+        def act(classes: Classes) -> object:
+            me = next((user for user in classes.users if user["uid"] == uid), None)
+            if me is None:
+                raise Failure("only a user of the cluster can share folders")
+            return folder_actions.ACTIONS[request["action"]](classes, me, request)
+
+        return self.change(act)
+
+    def change(self, act: Callable[[Classes], object]) -> object:
+        with self.lock:
+            before = self.store.records
             try:
-                answer = ACTIONS[request["action"]](classes, course, request)
+                answer = act(self.classes())
             except Question as question:
                 return question.answer
             if self.store.records == before:

@@ -3,6 +3,7 @@
 import json
 from collections import defaultdict
 from functools import cached_property
+from typing import NamedTuple
 
 from cluster_os.class_changes import TEAM_GIDS
 from cluster_os.hand_in import TEACHERS
@@ -31,6 +32,15 @@ def team_group(course: str, team: str) -> Values:
     return {"name": name, "gid": TEAM_GIDS[int(digest(name), 16) % len(TEAM_GIDS)]}
 
 
+class Folder(NamedTuple):
+    """One that users share: decision 0055."""
+
+    owner: int
+    # With the owner.
+    invited: list[User]
+    members: list[User]
+
+
 class Classes:
     """The state at one moment. Make a new one after a change. `users`: as the operator signed them."""
 
@@ -53,6 +63,7 @@ class Classes:
             for (course, kind), records in self.records.items()
             for name in records
             if (course in self.courses if kind == "team" else name in uids)
+            or (kind == "folder" and uids.intersection(map(str, records[name]["invited"])))
         ]
 
     @cached_property
@@ -116,6 +127,18 @@ class Classes:
             if team["is_open"] and team_group(course, name)["name"] not in self.names
         }
 
+    def folders(self) -> dict[str, Folder]:
+        """By group. The configuration may take a folder's name away."""
+        found = {}
+        for (group, kind), records in sorted(self.records.items()):
+            if kind == "folder" and records and group not in self.names:
+                owner, record = min(records.items())
+                invited = [e for e in self.users if e["uid"] in (int(owner), *record["invited"])]
+                own = self.records[group, "member"]
+                members = [e for e in invited if own.get(str(e["uid"]), {}).get("is_member")]
+                found[group] = Folder(int(owner), invited, members)
+        return found
+
     def changes(self) -> dict[str, Values]:
         """For `with_class_changes`."""
         found: dict[str, Values] = defaultdict(lambda: {"joins": [], "leaves": [], "fields": {}})
@@ -134,6 +157,9 @@ class Classes:
             for name, students in self.teams(course).items():
                 for user in [*teachers, *students]:
                     found[str(user["uid"])]["joins"].append(team_group(course, name))
+        for group, folder in self.folders().items():
+            for user in folder.members:
+                found[str(user["uid"])]["joins"].append(team_group(*group.rsplit(".", 1)))
         return dict(found)
 
     def _fields_of(self, seat: User) -> dict[str, str]:

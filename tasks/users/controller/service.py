@@ -25,7 +25,7 @@ from .store import Store
 
 PORT = 646
 SOCKET = Path("/run/cluster-os-logins/root.sock")
-# For every user, through ../passwd.
+# For every user, through ../passwd and ../commands/folder.
 OWN_SOCKET = SOCKET.with_name("own.sock")
 # Written by the playbook.
 SETTINGS = machine.STATE / "settings.json"
@@ -99,7 +99,7 @@ class Logins(Controller):
         server = wire.Server(lambda: self.view, self.answer)
         server.listen_on_mesh(PORT)
         server.listen_here(SOCKET, 0o600)
-        own = wire.Server(lambda: self.view, lambda _, request: self.end_others(request["uid"]))
+        own = wire.Server(lambda: self.view, self.answer_user)
         own.listen_here(OWN_SOCKET, 0o666)
         machine.watch_shadow(wake)
 
@@ -195,6 +195,12 @@ class Logins(Controller):
             if request["ask"] == "delete-key":
                 return self.delete_key(request["user"])
         raise Failure("the request is not understood")
+
+    def answer_user(self, _: wire.Connection, request: Values) -> object:
+        if request.get("ask") != "folder":
+            return self.end_others(request["uid"])
+        is_user = any(each.uid == request["uid"] and each.is_active for each in self.here())
+        return self.desk.answer_user(request["uid"] if is_user else None, request)
 
     def invitee(self, token: str) -> str:
         """The login name, or nothing while the link's account may still be on its way here."""
