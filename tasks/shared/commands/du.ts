@@ -1,4 +1,4 @@
-// cluster-os du: the size of a home and of its largest entries; for root, the size of every home.
+// cluster-os du: the size of a folder and of its largest entries; for root, that of every home.
 // It needs no agent, so an ordinary user can run it.
 
 import { basename } from 'node:path'
@@ -10,9 +10,11 @@ import {
   diskSpace,
   escapeJson,
   escapeLine,
+  fileKind,
   homeFolder,
   hooksHere,
   listFolder,
+  realPath,
   runProgram,
   sizeText,
   table,
@@ -81,12 +83,14 @@ export async function measure(
 
 const allHomes = (): string => (listFolder(SHARED_HOMES).length > 0 ? SHARED_HOMES : '/home')
 
-function homeOf(user: string): string {
+/** A user's name comes first; ./NAME is always a folder. */
+function pathOf(user: string): string {
   const home = accountHome(user)
   if (home !== undefined) return home
   // A removed user's home stays.
   if (listFolder(SHARED_HOMES).includes(user)) return `${SHARED_HOMES}/${user}`
-  throw new ClusterError('USAGE', `there is no user ${JSON.stringify(user)} on this machine`, {
+  if (fileKind(user) === 'folder') return realPath(user)
+  throw new ClusterError('USAGE', `there is no user or folder ${JSON.stringify(user)} here`, {
     hint: 'run it on a node, or with --via; without a name, root sees all homes',
   })
 }
@@ -109,7 +113,7 @@ export async function command(
   context: CommandContext,
 ): Promise<number> {
   const isAll = user === undefined && userName() === 'root'
-  const path = user === undefined ? (isAll ? allHomes() : homeFolder()) : homeOf(user)
+  const path = user === undefined ? (isAll ? allHomes() : homeFolder()) : pathOf(user)
   if (context.isTerminal) context.writeError(`counting the files in ${escapeLine(path)}\n`)
   const isRootInShared = userName() === 'root' && path.startsWith(`${SHARED}/`)
   const copy = isRootInShared ? await localCopy(path, context) : undefined

@@ -36,8 +36,13 @@ test('entries come largest first, with any name, and links are not followed', as
 
 test('a missing home and an unknown user are errors', async () => {
   await assert.rejects(measure(join(home, 'none'), signal), { code: 'FILE_UNREADABLE' })
-  const { error } = await callCli(['du', '../../etc'])
-  assert.match(String(error), /there is no user "..\/..\/etc"/)
+  const { error } = await callCli(['du', '../../none'])
+  assert.match(String(error), /there is no user or folder "..\/..\/none"/)
+})
+
+test('a folder is counted as a home is', async () => {
+  const { stdout } = await callCli(['du', join(home, 'data')])
+  assert.match(stdout, /data holds 3(?:\.0)? MiB[^]* deep$/m)
 })
 
 test.run()
