@@ -101,6 +101,8 @@ put(join(PARTS, 'gate'), `${LIB}/gate`, 0o755)
 for (const unit of UNITS) put(join(PARTS, unit), `usr/lib/systemd/system/${unit}`, 0o644)
 put(join(PARTS, 'needrestart.conf'), NEEDRESTART, 0o644)
 for (const folder of ['playbooks', 'tasks']) putTree(folder, `usr/share/cluster-os/${folder}`)
+// The manual names them.
+putTree('examples', 'usr/share/cluster-os/examples')
 // So that a site's controller can import it.
 putTree('tasks/lib/cluster_os', 'usr/lib/python3/dist-packages/cluster_os')
 // Hints name pages of it.

@@ -8,11 +8,13 @@ import { crowdTests } from '../acceptance/crowd.ts'
 import { dailyWorkTests } from '../acceptance/daily-work.ts'
 import { dataSetTests } from '../acceptance/data-sets.ts'
 import { deletingTests } from '../acceptance/deleting.ts'
+import { editorTests } from '../acceptance/editor.ts'
 import { healthTests } from '../acceptance/health.ts'
 import { podHomeTests } from '../acceptance/homes.ts'
 import { hubProxyTests } from '../acceptance/hub-settings.ts'
 import { jobOptionTests, jobTests } from '../acceptance/jobs.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
+import { notebookJobTests } from '../acceptance/notebook-jobs.ts'
 import { notebookTests } from '../acceptance/notebooks.ts'
 import { ownAccountTests } from '../acceptance/own-account.ts'
 import { ownEnvironmentTests } from '../acceptance/own-environments.ts'
@@ -20,7 +22,9 @@ import { ownSoftwareTests } from '../acceptance/own-software.ts'
 import { fullMemoryTests, privacyTests } from '../acceptance/privacy.ts'
 import { projectTests } from '../acceptance/projects.ts'
 import { restorePageTests } from '../acceptance/restore-page.ts'
+import { rightSoftwareTests } from '../acceptance/right-software.ts'
 import { seatTests } from '../acceptance/seats.ts'
+import { sharedFolderTests } from '../acceptance/shared-folders.ts'
 import { certificateTests } from '../address/certificates.ts'
 import { assertNothingPending } from '../costs.ts'
 import { addReleaseDisk } from './disk.ts'
@@ -46,6 +50,10 @@ fullMemoryTests(test, lab)
 projectTests(test, lab)
 restorePageTests(test, lab)
 notebookTests(test, lab)
+rightSoftwareTests(test, lab)
+notebookJobTests(test, lab)
+editorTests(test, lab)
+sharedFolderTests(test, lab)
 classroomTests(test, lab)
 deletingTests(test, lab)
 assignmentTests(test, lab)
