@@ -12,8 +12,9 @@
     container=false overlaps=false
     if systemd-detect-virt --quiet --container; then container=true; fi
     if ip -4 route show root 10.42.0.0/15 | grep -qvE ' dev (cni0|flannel|kube-)'; then overlaps=true; fi
-    printf '{"cpus": %s, "cores": %s, "memory_mb": %s, "container": %s, "overlaps": %s}' \
+    printf '{"cpus": %s, "cores": %s, "total_mb": %s, "memory_mb": %s, "container": %s, "overlaps": %s}' \
       "$(nproc --all)" "$(lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l)" \
+      "$(awk '/^MemTotal:/ { print int($2 / 1024) }' /proc/meminfo)" \
       "$(sh -c {{ lookup('file', '../lib/memory-mb') | quote }})" $container $overlaps
   register: kubernetes_probe
   check_mode: false

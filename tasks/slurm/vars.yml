@@ -11,6 +11,7 @@ slurm_address: >-
 slurm_program_files:
   - lib/launch
   - lib/cluster_os/__init__.py
+  - lib/cluster_os/holders.py
   - lib/cluster_os/launch.py
   - lib/cluster_os/system.py
   - slurm/controller/__init__.py
@@ -87,9 +88,10 @@ slurm_weight: >-
   {{ 10000 * (slurm_host.gpus | length)
      + 100 * (slurm_powers | select('lt', slurm_host.memory_mb | int / 1024) | list | length)
      + (slurm_powers | select('le', slurm_host.cpus | int) | list | length) }}
-slurm_node_conf: >-
-  RealMemory={{ slurm_memory_mb }}{{ ' Gres=' ~ slurm_gres if slurm_host.gpus else ''
-  }}{{ ' CoreSpecCount=' ~ slurm_kept_cores if slurm_kept_cores | int > 0 else ''
+slurm_node_conf: "RealMemory={{ slurm_memory_mb }}{{ ' CoreSpecCount=' ~ slurm_kept_cores if slurm_kept_cores | int > 0 else '' }}{{ slurm_node_traits }}"
+slurm_whole_mb: "{{ slurm_memory_mb | int + share_kubernetes_mb | int }}"
+slurm_node_traits: >-
+  {{ ' Gres=' ~ slurm_gres if slurm_host.gpus else ''
   }}{{ ' Feature=' ~ slurm_features | join(',') if slurm_features else '' }} Weight={{ slurm_weight }}
 
 # `\Z`, because `$` also matches before a last newline.

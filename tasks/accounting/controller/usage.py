@@ -8,7 +8,7 @@ import re
 import time
 from collections import Counter
 
-from cluster_os import wire
+from cluster_os import holders, wire
 from cluster_os.system import Failure
 from cluster_os.view import read_view
 
@@ -27,6 +27,7 @@ def statement(cluster: str, since: int, now: int) -> str:
         sum(if(j.time_start = 0, 0, greatest({seconds}, 0)))
         from slurm.`{cluster}_job_table` j join slurm.`{cluster}_assoc_table` a using (id_assoc)
         where not j.deleted and (j.time_end = 0 or j.time_end >= {since})
+            and not (a.user = '{holders.USER}' and j.job_name = '{holders.NAME}')
         group by a.user, j.tres_alloc"""
 
 

@@ -7,7 +7,8 @@ import secrets
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import Failure, read_json, run
+from cluster_os import holders
+from cluster_os.system import Failure, read_json, run, succeeds
 from cluster_os.view import View
 
 from .accounts import SETTINGS
@@ -54,6 +55,7 @@ def deploy(settings: dict[str, Any], prefix: str, by_acme: str) -> dict[str, Any
 
 def remove() -> None:
     """If Kubernetes or its programs' environment is being switched off too, that ends the pods."""
+    succeeds("scancel", *holders.SELECTION)
     try:
         run("systemctl", "is-active", "cluster-os-kubernetes")
         kubectl("version", "--client")

@@ -24,6 +24,7 @@ from . import (
     gate_keys,
     gate_lessons,
     gate_own_jobs,
+    gate_pool,
     gate_reports,
     gate_restore,
     gate_saved_work,
@@ -80,6 +81,8 @@ def answer(request: dict[str, Any]) -> object:
         return owner_of(request["email"], current_users() or [])
     if request["ask"] == "site-user":
         return site_user(request["identity"], current_users() or [])
+    if request["ask"] == "pool":
+        return gate_pool.answer(request)
     if request["ask"] == "report":
         return gate_reports.report(request["report"], request["user"])
     is_cleanup = request["ask"] in ("cancel", "query")

@@ -13,8 +13,6 @@ from .gate_users import Account, as_user
 
 Job = dict[str, Any]
 MAX_ROWS = 50
-# Its jobs are root's, and only book the share of notebooks in pods.
-HOLDERS = "notebooks"
 # Times in seconds since 1970, and an array's indexes in full.
 PLAIN = ["env", "SLURM_TIME_FORMAT=%s", "SLURM_BITSTR_LEN=0"]
 QUEUE = {"id": "JobArrayID", "name": "Name", "user": "UserName", "state": "State"}
@@ -61,7 +59,7 @@ def listed(account: Account, *options: str, **more: str) -> list[Job]:
     mark, columns = f"<{secrets.token_hex(6)}>", QUEUE | more
     layout = f"--Format={','.join(f'{each}:{mark}' for each in columns.values())}"
     text = as_user(account, *PLAIN, "squeue", "-ah", "--sort=-p,i", layout, *options)
-    jobs = [job for job in parse(text, mark, list(columns)) if job["partition"] != HOLDERS]
+    jobs = parse(text, mark, list(columns))
     return sorted(jobs, key=lambda job: job["state"] == "PENDING")
 
 

@@ -13,7 +13,7 @@ from cluster_os.system import Failure, run
 from . import gate_jobs, gate_lessons, gate_own_jobs
 from .gate_users import Account, account_of, as_user, settings
 
-CLOSED = re.compile("DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
+CLOSED = re.compile("(?<!_)DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
 
 
 def cluster_os(*words: str) -> Any:
@@ -48,7 +48,7 @@ def gpus_in(resources: str) -> int:
     return sum(map(int, re.findall(r"gres/gpu=(\d+)", resources)))
 
 
-def slurm_node(line: str) -> dict[str, object]:
+def slurm_node(line: str) -> dict[str, Any]:
     head, _, reason = line.partition(" Reason=")
     node = dict(re.findall(r"(\w+)=(\S*)", head))
     cpus, memory, gpus = int(node["CPUEfctv"]), int(node["RealMemory"]), gpus_in(node["CfgTRES"])
@@ -62,6 +62,7 @@ def slurm_node(line: str) -> dict[str, object]:
         },
         "threads": int(node["ThreadsPerCore"]),
         "is_open": not CLOSED.search(node["State"]),
+        "is_asleep": "POWER" in node["State"],
         "is_reserved": "RESERVED" in node["State"],
         "reason": reason.partition(" [")[0] or node["State"].lower(),
         "takes_notebooks": "jupyter" in node["AvailableFeatures"].split(","),

@@ -14,6 +14,7 @@ from .accounts import ACCOUNTS, SETTINGS, read_settings, write_accounts
 from .acme import Renewal
 from .authority import DAY_S
 from .deploy import PROGRAM, deploy, is_upgrading
+from .gate_pool import capacities_by_group, write_shares
 from .health import is_answering, is_serving, protection
 from .links import for_pages, urls_of
 from .settings import LIVE, add_cluster, check_settings, site_network
@@ -53,6 +54,7 @@ class Hub(Controller):
             return
         if (users := current_users()) is not None:
             write_accounts(users, settings["homes"])
+        write_shares(view)
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}
         if is_current(settings):
@@ -119,5 +121,6 @@ class Hub(Controller):
             "invitation_url": f"{urls[0]}/hub/invite" if urls else None,
             "other_invitation_urls": [f"{url}/hub/invite" for url in urls[1:]],
             "certificate": certificate if self.certificate and not self.is_rolling else None,
+            "notebooks": capacities_by_group(view),
             "protection": health,
         }

@@ -12,7 +12,8 @@ from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
 from node import SETTINGS, ErrorPage, gate
-from places import PLACES, STARTS, job_minutes_of, nodes_for, report_of
+from placement import Wish
+from places import PLACES, STARTS, Free, free_for, job_minutes_of
 from pod_spawner import PodSpawner, pod_config, pod_environment
 from tornado import web
 from wrapspawner import WrapSpawner
@@ -23,7 +24,8 @@ PROGRESS = {"submitting": 5, "waiting": 20, "starting": 50}
 
 
 def checked(asked: dict[str, Any]) -> dict[str, Any]:
-    if (where := asked.get("where", "kubernetes")) not in list(PLACES):
+    """Without a place, `admit` chooses one."""
+    if (where := asked.get("where") or "") not in ["", *PLACES]:
         raise ErrorPage(f"A notebook runs in {' or '.join(PLACES.values())}.")
     try:
         return {"where": where, **sizes.checked(asked, SETTINGS["sizes"], SETTINGS["max_hours"])}
@@ -45,18 +47,18 @@ class ClusterSpawner(WrapSpawner):
 
     async def form(self) -> str:
         name = self.user.name
-        nodes, job_minutes = await asyncio.gather(nodes_for(name), job_minutes_of(name))
+        free, job_minutes = await asyncio.gather(free_for(name), job_minutes_of(name))
         choices = []
         for each in SETTINGS["sizes"]:
             size = checked({"size": each["name"]})
-            outlook = sizes.outlooks(size, nodes)
+            outlook = free.outlooks(size)
             is_allowed = not sizes.above_limit(size, [], SETTINGS["limits"])
-            if is_allowed and (best := sizes.best_place(size, nodes)):
+            if is_allowed and (best := free.best_place(size)):
                 outlook[""] = outlook[best]
                 choices.append(size | {"name": each["name"], "outlook": outlook})
         template = self.user.settings["jinja2_env"].get_template("start.html")
         fields = sizes.number_fields(SETTINGS["max_hours"], job_minutes)
-        values = {"places": PLACES, "nodes": nodes, "choices": choices, "fields": fields}
+        values = {"places": PLACES, "free": free, "choices": choices, "fields": fields}
         return str(await template.render_async(values, idle=SETTINGS.get("idle_minutes")))
 
     async def options_from_form(self, form: dict[str, list[str]]) -> dict[str, Any]:
@@ -65,15 +67,8 @@ class ClusterSpawner(WrapSpawner):
         if "hours" not in asked:
             job_minutes = await job_minutes_of(self.user.name, 8)
             asked["hours"] = sizes.default_hours(SETTINGS["max_hours"], job_minutes)
-        options = checked(asked | {"where": asked.get("where") or "kubernetes"})
-        if not asked.get("where"):
-            options["where"] = sizes.best_place(options, await nodes_for(self.user.name, 8))
-            if not options["where"]:
-                raise ErrorPage("No node is large enough for that.")
-        STARTS[self] = options, time.time()
         # A refusal here shows on the form itself.
-        await self.admit(options)
-        return options
+        return self.admit(checked(asked), await free_for(self.user.name, 8), time.time())
 
     def construct_child(self) -> Any:
         if self.chosen is None or self.child_spawner is not None:
@@ -99,16 +94,22 @@ class ClusterSpawner(WrapSpawner):
             }
         else:
             self.child_class = PodSpawner
-            own |= pod_config(options, account, SETTINGS.get("tmp_gib", 10))
+            own |= pod_config(
+                options, account, SETTINGS.get("tmp_gib", 10), SETTINGS.get("is_live")
+            )
             environment |= pod_environment(options)
         self.child_config = own | {"environment": environment}
         child = super().construct_child()
         child.options = options
         return child
 
-    async def admit(self, options: dict[str, Any]) -> None:
-        nodes = (await report_of(options["where"], 20)).get("value", [])
-        if sizes.outlook(options, sizes.for_notebooks(nodes)) == "never":
+    def admit(self, asked: dict[str, Any], free: Free, counts_until: float) -> dict[str, Any]:
+        """Gives the options with their place."""
+        STARTS.pop(self, None)
+        options: dict[str, Any] = asked | {"where": asked["where"] or free.best_place(asked)}
+        if not options["where"]:
+            raise ErrorPage("No node is large enough for that.")
+        if free.outlooks(options)[options["where"]] == "never":
             raise ErrorPage(f"No node of {PLACES[options['where']]} is large enough for that.")
         others = [e for e in self.user.spawners.values() if e is not self and e.active and e.chosen]
         running = [each.chosen["options"] for each in others]
@@ -116,23 +117,25 @@ class ClusterSpawner(WrapSpawner):
         is_limited = self.handler is None or isinstance(self.handler.current_user, User)
         if is_limited and (why := sizes.above_limit(options, running, SETTINGS["limits"])):
             raise ErrorPage(why)
+        STARTS[self] = Wish(self.user.name, options), counts_until
+        return options
 
     async def start(self) -> Any:
         self.chosen, self.child_spawner, self.port, self.is_cancelled = None, None, 0, False
-        self.is_orphan, options = False, checked(self.user_options)
-        STARTS[self] = options, math.inf
+        self.is_orphan, name = False, self.user.name
+        account, free = await asyncio.gather(gate(ask="account", user=name), free_for(name, 20))
+        options = self.admit(checked(self.user_options), free, math.inf)
         try:
-            return await self.start_child(options)
+            return await self.start_child(options, account)
         finally:
             self.leave_queue()
 
     def leave_queue(self) -> None:
-        options, at = STARTS[self]
-        STARTS[self] = options, min(at, time.time())
+        wish, at = STARTS[self]
+        # The pool itself knows a pod from now on.
+        STARTS[self] = wish, min(at, time.time() if wish.size["where"] == "slurm" else 0)
 
-    async def start_child(self, options: dict[str, Any]) -> Any:
-        account = await gate(ask="account", user=self.user.name)
-        await self.admit(options)
+    async def start_child(self, options: dict[str, Any], account: dict[str, Any]) -> Any:
         self.chosen = {"options": options, "account": account}
         starting = asyncio.ensure_future(self.construct_child().start())
         try:

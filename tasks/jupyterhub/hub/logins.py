@@ -11,6 +11,7 @@ from jupyterhub.auth import Authenticator
 from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.login import LoginHandler
 from node import SETTINGS, gate
+from pool import POOL
 from rights import SWEEP_S, Sweep, lock_of, log_out, remains_of
 from throttle import Throttle
 from tornado import ioloop, web
@@ -130,6 +131,7 @@ class ClusterAuthenticator(Authenticator):
         browsers.create_table(hub.db)
         self.sweep = Sweep(hub)
         ioloop.PeriodicCallback(self.sweep, 1000 * SWEEP_S).start()
+        ioloop.IOLoop.current().add_callback(POOL.run)
         return [
             ("/login", LoginHandler),
             ("/invite", InviteHandler),

@@ -12,7 +12,7 @@ from tornado import web
 AT_START = json.loads(Path("/secret/settings.json").read_text())
 # The gate takes 96 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
 COUNTS = {"job": 20, "report": 16, "disk": 2, "keys": 4, "login": 16, "teacher": 6, "student": 8}
-COUNTS |= {"restore": 4, "class": 4}
+COUNTS |= {"restore": 4, "class": 4, "pool": 3}
 # Handing in never waits for other students' pages, as its time counts.
 SLOTS = {kind: asyncio.Semaphore(count) for kind, count in (COUNTS | {"hand-in": 16}).items()}
 MAX_ANSWER = 2**23
@@ -55,7 +55,7 @@ def slot_of(request: dict[str, Any]) -> asyncio.Semaphore:
         return SLOTS[
             "hand-in" if request["student"]["action"] in ("submit", "hand-in") else "student"
         ]
-    kinds = ("job", "report", "keys", "teacher", "restore", "class")
+    kinds = ("job", "report", "keys", "teacher", "restore", "class", "pool")
     return SLOTS[next((key for key in kinds if key in request), "login")]
 
 

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from jupyterhub.handlers import BaseHandler
 from node import SETTINGS, report
-from places import nodes_for
+from places import free_for
 from plots import plots_of, ticks_of
 from reasons import explain, of_job
 from tornado import web
@@ -31,7 +31,7 @@ class ClusterHandler(Page):
     async def get(self) -> None:
         name, is_admin = self.current_user.name, self.current_user.admin
         wanted = {
-            "free": nodes_for(name),
+            "free": free_for(name),
             "status": report("status", 10),
             "history": report("history", 60),
             # Counting a large home takes minutes.

@@ -2,23 +2,23 @@
 
 import asyncio
 import math
+import time
+from dataclasses import dataclass
 from typing import Any
 from weakref import WeakKeyDictionary
 
 import sizes
-from node import CACHE, SETTINGS, report
-from pod_spawner import pod_nodes
+from node import SETTINGS, report
+from placement import Plan, Wish, is_small, room_for
+from pool import POOL
 
 PLACES = {"kubernetes": "Kubernetes", **({"slurm": "SLURM"} if SETTINGS["has_slurm"] else {})}
-# Each spawner's options, and the time before which the schedulers' reports lack its notebook.
+# What each spawner has chosen, and the time before which the schedulers' reports lack its notebook.
 # Without them, a class that starts at once would all be sent to the same free CPU.
-STARTS: WeakKeyDictionary[object, tuple[dict[str, Any], float]] = WeakKeyDictionary()
-
-
-async def report_of(place: str, wait_s: float) -> dict[str, Any]:
-    if place == "slurm":
-        return await report(place, 5, "", wait_s)
-    return await CACHE.get("pods", pod_nodes, 5, wait_s)
+STARTS: WeakKeyDictionary[object, tuple[Wish, float]] = WeakKeyDictionary()
+# Within this time, a choice on the form becomes a start.
+FORM_S = 20
+OUTLOOKS = {"placed": "now", "booking": "now", "never": "never"}
 
 
 async def room_of(user: str, wait_s: float) -> set[str]:
@@ -33,13 +33,65 @@ async def job_minutes_of(user: str, wait_s: float = 3) -> float:
     return float(found.get("value", {}).get(user, math.inf))
 
 
-async def nodes_for(user: str, wait_s: float = 3) -> sizes.Places:
-    room, reports = await asyncio.gather(
-        room_of(user, wait_s), asyncio.gather(*(report_of(each, wait_s) for each in PLACES))
-    )
-    places: sizes.Places = dict.fromkeys(PLACES)
-    for place, found in zip(PLACES, reports, strict=True):
-        if "value" in found:
-            starts = [e for e, at in STARTS.values() if e["where"] == place and at > found["at"]]
-            places[place] = sizes.after_starts(sizes.with_room(found["value"], room), starts)
-    return places
+@dataclass(frozen=True)
+class Free:
+    user: str
+    # None: it is off, or does not answer.
+    slurm: sizes.Nodes | None
+
+    def _plan(self) -> Plan | None:
+        """After the notebooks that came earlier."""
+        if (nodes := POOL.nodes()) is None:
+            return None
+        plan, known = Plan(nodes, time.time()), [each.wish for each in POOL.starts]
+        chosen = [
+            wish
+            for wish, at in STARTS.values()
+            if wish.size["where"] == "kubernetes"
+            and time.time() - FORM_S < at
+            and wish not in known
+        ]
+        for wish in [each.wish for each in POOL.waiting] + chosen:
+            plan.add(wish)
+        return plan
+
+    def outlooks(self, size: dict[str, Any]) -> dict[str, str]:
+        """For each place `now`, `later`, `never` or `unknown`."""
+        found = dict.fromkeys(PLACES, "unknown")
+        if plan := self._plan():
+            found["kubernetes"] = OUTLOOKS.get(plan.add(Wish(self.user, size)).stage, "later")
+        if self.slurm is not None:
+            found["slurm"] = sizes.outlook(size, sizes.for_notebooks(self.slurm))
+        return found
+
+    def best_place(self, size: dict[str, Any]) -> str | None:
+        return sizes.best_place(self.outlooks(size), is_small(size))
+
+    @property
+    def pods(self) -> int | None:
+        """How many notebooks of 1 CPU and 1 GiB fit into pods. None: Kubernetes does not answer."""
+        wish = Wish(self.user, sizes.checked({}, [], SETTINGS["max_hours"]))
+        return room_for(plan.nodes, wish, plan.now) if (plan := self._plan()) else None
+
+    @property
+    def lent(self) -> dict[str, int]:
+        """By node, the CPUs that holders have."""
+        nodes = [node for node in POOL.nodes() or [] if node.slurm and node.slurm.holders]
+        return {node.name: (node.held - node.own).millicpus // 1000 for node in nodes}
+
+
+async def slurm_nodes(user: str, wait_s: float) -> sizes.Nodes | None:
+    if "slurm" not in PLACES:
+        return None
+    room, found = await asyncio.gather(room_of(user, wait_s), report("slurm", 5, "", wait_s))
+    if "value" not in found:
+        return None
+    starts = [
+        e.size for e, at in STARTS.values() if e.size["where"] == "slurm" and at > found["at"]
+    ]
+    return sizes.after_starts(sizes.with_room(found["value"], room), starts)
+
+
+async def free_for(user: str, wait_s: float = 3) -> Free:
+    nodes, _ = await asyncio.gather(slurm_nodes(user, wait_s), POOL.refresh(5))
+    return Free(user, nodes)

@@ -2,7 +2,6 @@
 
 import asyncio
 import math
-import re
 import sys
 from contextlib import suppress
 from typing import Any
@@ -10,8 +9,9 @@ from typing import Any
 import aiohttp
 from kubernetes_asyncio.client import ApiException, rest
 from kubespawner import KubeSpawner
-from kubespawner.clients import load_config, shared_client
-from reasons import of_pod
+from node import ErrorPage
+from placement import Wish, request_of
+from pool import POOL, Start
 
 # hub.yaml.in allows these and no others. The user can read no more of them than in a job.
 SYSTEM = ["/usr", "/etc", "/opt/cluster-os", "/run/cluster-os-environments"]
@@ -24,6 +24,14 @@ OPTIONAL = [
     "/run/cluster-os-logins",
     "/var/cache/cluster-os-users",
 ]
+
+REASONS = {
+    "booking": "SLURM is handing over a free core",
+    "waking": "a sleeping node is waking up for it",
+    "queued": "jobs have the other cores; it gets the next free one, ahead of all waiting jobs",
+    "full": "no node has enough free CPUs and memory; it starts when others have ended",
+    "reserved": "the free nodes are reserved, now or before its time would be up",
+}
 
 CONNECT_S, ATTEMPTS = 3, 12
 
@@ -55,18 +63,15 @@ def pod_environment(options: dict[str, Any]) -> dict[str, str]:
 
 
 def pod_config(
-    options: dict[str, Any], account: dict[str, Any], tmp_gib: float
+    options: dict[str, Any], account: dict[str, Any], tmp_gib: float, is_live: bool
 ) -> dict[str, object]:
     home = account["home"]
     # The home itself keeps the pod waiting while /shared is not mounted on its node.
     paths = [*SYSTEM, *OPTIONAL, *["/shared"] * home.startswith("/shared/"), home]
     gpus = {"nvidia.com/gpu": str(int(options["gpus"]))} if options["gpus"] else {}
-    memory = f"{int(options['memory'] * 1024)}M"
-    # As on a machine. Full, it still leaves room for the server.
-    shared_memory = {
-        "medium": "Memory",
-        "sizeLimit": f"{int(options['memory'] * 512)}M",
-    }
+    memory = request_of(options).memory_mb << 20
+    # MB for each GiB. Full, they still leave room for the server. A live PC has no disk for /tmp.
+    in_memory = {"/dev/shm": 512} | ({"/tmp": 256} if is_live else {})
     return {
         "image": "localhost/base:1",
         "image_pull_policy": "Never",
@@ -77,16 +82,13 @@ def pod_config(
         "gid": account["gid"],
         "supplemental_gids": account["groups"],
         "working_dir": home,
-        "cpu_guarantee": options["cpus"],
+        "cpu_guarantee": request_of(options).millicpus / 1000,
         "cpu_limit": options["cpus"],
         "mem_guarantee": memory,
         "mem_limit": memory,
         "extra_resource_limits": gpus | {"ephemeral-storage": f"{int(tmp_gib * 1024)}Mi"},
         "extra_resource_guarantees": {"ephemeral-storage": "1Mi"},
-        "extra_pod_config": {
-            "activeDeadlineSeconds": int(options["hours"] * 3600),
-            "enableServiceLinks": False,
-        },
+        "extra_pod_config": {"enableServiceLinks": False},
         "extra_labels": {"cluster-os/delete-when-down": "true"},
         "automount_service_account_token": False,
         "events_enabled": False,
@@ -98,7 +100,13 @@ def pod_config(
             }
             for at, path in enumerate(paths)
         ]
-        + [{"name": "shm", "emptyDir": shared_memory}],
+        + [
+            {
+                "name": f"m{at}",
+                "emptyDir": {"medium": "Memory", "sizeLimit": f"{int(options['memory'] * mb)}M"},
+            }
+            for at, mb in enumerate(in_memory.values())
+        ],
         "volume_mounts": [
             {
                 "name": f"v{at}",
@@ -109,11 +117,14 @@ def pod_config(
             }
             for at, path in enumerate(paths)
         ]
-        + [{"name": "shm", "mountPath": "/dev/shm"}],
+        + [{"name": f"m{at}", "mountPath": path} for at, path in enumerate(in_memory)],
     }
 
 
 class PodSpawner(KubeSpawner):
+    options: dict[str, Any]
+    waiter: Start | None = None
+
     async def _start_watching_pods(self, replace: bool = False) -> Any:
         """KubeSpawner stops watching for good if its first list fails, or the API is down for 50 s."""
         if (reflector := self.pod_reflector) and reflector.first_load_future.done():
@@ -133,55 +144,22 @@ class PodSpawner(KubeSpawner):
                 raise
         return False
 
+    async def start(self) -> Any:
+        self.waiter = Start(self.pod_name, Wish(self.user.name, self.options))
+        async with POOL.placing(self.waiter) as place:
+            if not place.node:
+                raise ErrorPage("No node of Kubernetes is large enough for that.")
+            placed = {"nodeName": place.node, "activeDeadlineSeconds": place.seconds}
+            self.extra_pod_config: dict[str, object] = self.extra_pod_config | placed
+            return await super().start()
+
     def stage(self) -> tuple[str, str]:
-        pods = self.pod_reflector.pods if self.pod_reflector else {}
-        if (pod := pods.get(f"{self.namespace}/{self.pod_name}")) is None:
+        outcome = self.waiter.outcome if self.waiter else None
+        if outcome and outcome.stage == "placed":
+            return "starting", f"JupyterLab is starting on {outcome.node}"
+        if self.waiter not in POOL.waiting:
             return "submitting", "Creating the pod"
-        if node := pod["spec"].get("nodeName"):
-            return "starting", f"JupyterLab is starting on {node}"
-        created = pod["metadata"]["creationTimestamp"]
-        place = sum(
-            not each["spec"].get("nodeName")
-            and (each["metadata"]["creationTimestamp"], each["metadata"]["name"])
-            <= (created, self.pod_name)
-            for each in pods.values()
-        )
-        why = "".join(each.get("message", "") for each in pod["status"].get("conditions", []))
-        reason = of_pod(why) or "Kubernetes is looking for a node"
+        if outcome is None:
+            return "waiting", "Asking Kubernetes for a node"
+        place, reason = POOL.waiting.index(self.waiter) + 1, REASONS[outcome.stage]
         return "waiting", f"Your notebook is number {place} in the queue: {reason}"
-
-
-def amount(quantity: str) -> float:
-    """Of a Kubernetes quantity, such as 500m or 2Gi."""
-    number, unit = re.findall(r"([\d.]+)(\D*)", quantity)[0]
-    power = -1 if unit == "m" else " KMGTP".index(unit[:1].upper() or " ")
-    return float(float(number) * (1024 if unit.endswith("i") else 1000) ** power)
-
-
-def resources(listed: dict[str, str] | None) -> dict[str, float]:
-    """A notebook's GiB of memory is 1024 MB."""
-    keys = {"cpus": ("cpu", 1), "memory": ("memory", 1024e6), "gpus": ("nvidia.com/gpu", 1)}
-    return {name: amount((listed or {}).get(key, "0")) / per for name, (key, per) in keys.items()}
-
-
-async def pod_nodes() -> list[dict[str, Any]]:
-    """As the gate's report `slurm`. The hub sees only the pods of its own namespace."""
-    load_config()
-    api = shared_client("CoreV1Api")
-    try:
-        nodes = (await api.list_node(_request_timeout=10)).items
-        pods = (await api.list_namespaced_pod("jupyter", _request_timeout=10)).items
-    except (ApiException, aiohttp.ClientError, OSError) as error:
-        raise RuntimeError("Kubernetes does not answer") from error
-    found = []
-    for node in nodes:
-        total = resources(node.status.allocatable)
-        used = [
-            resources(pod.spec.containers[0].resources.requests)
-            for pod in pods
-            if pod.spec.node_name == node.metadata.name
-            and pod.status.phase in ("Pending", "Running")
-        ]
-        free = {key: value - sum(each[key] for each in used) for key, value in total.items()}
-        found.append({"total": total, "free": free, "is_open": not node.spec.taints})
-    return found

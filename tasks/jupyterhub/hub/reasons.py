@@ -146,11 +146,3 @@ def explain(job: Job, now: float) -> str:
     if job.get("restarts", "0") != "0":
         text += " It was put back in the queue after an earlier start, as when its node is lost."
     return text.strip()
-
-
-def of_pod(message: str) -> str:
-    names = {"cpu": "CPUs", "memory": "memory", "nvidia.com/gpu": "GPUs"}
-    lacking = [name for key, name in names.items() if f"Insufficient {key}" in message]
-    if lacking:
-        return f"no node has enough free {' and '.join(lacking)}; it starts when others have ended"
-    return message.partition(" preemption:")[0]

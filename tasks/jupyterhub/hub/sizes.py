@@ -5,8 +5,6 @@ from typing import Any
 
 Size = dict[str, float]
 Nodes = list[dict[str, Any]]
-# None: that scheduler does not answer.
-Places = dict[str, Nodes | None]
 UNITS = {"cpus": "CPUs", "memory": "GiB of memory", "gpus": "GPUs"}
 
 
@@ -61,17 +59,10 @@ def fits(size: Size, room: Size) -> bool:
 
 
 def outlook(size: Size, nodes: Nodes) -> str:
-    """`now`, `later` or `never`."""
+    """In SLURM: `now`, `later` or `never`."""
     if any(each["is_open"] and fits(size, each["free"]) for each in nodes):
         return "now"
-    return "later" if not nodes or any(fits(size, each["total"]) for each in nodes) else "never"
-
-
-def prefers_room(size: Size, room: Nodes, pods: Nodes) -> bool:
-    """Whether a notebook goes to the SLURM nodes of a lesson, and not to Kubernetes' nodes."""
-    if not any(each["is_open"] and fits(size, each["total"]) for each in room):
-        return False
-    return outlook(size, room) == "now" or outlook(size, pods) != "now"
+    return "later" if any(fits(size, each["total"]) for each in nodes) else "never"
 
 
 def for_notebooks(nodes: Nodes | None) -> Nodes:
@@ -96,27 +87,15 @@ def after_starts(nodes: Nodes, starts: list[dict[str, Any]]) -> Nodes:
             # SLURM hands out whole cores.
             threads = node.get("threads", 1)
             cpus = math.ceil(start["cpus"] / threads) * threads
-            size = start | {"cpus": cpus} if start["where"] == "slurm" else start
+            size = start | {"cpus": cpus}
             if node["is_open"] and fits(size, node["free"]):
                 node["free"] = {key: node["free"][key] - size[key] for key in UNITS}
                 break
     return nodes
 
 
-def outlooks(size: Size, places: Places) -> dict[str, str]:
-    """For each place `now`, `later`, `never` or `unknown`."""
-    found = dict.fromkeys(places, "unknown")
-    for place, nodes in places.items():
-        if nodes is not None:
-            found[place] = outlook(size, own) if (own := for_notebooks(nodes)) else "never"
-    return found
-
-
-def best_place(size: Size, places: Places) -> str | None:
-    """The lesson's room, or else the first place with the best outlook. None: it fits nowhere."""
-    room = [each for each in for_notebooks(places.get("slurm")) if each.get("is_room")]
-    if prefers_room(size, room, places["kubernetes"] or []):
-        return "slurm"
-    found = outlooks(size, places)
-    ranked = (each for best in ("now", "later", "unknown") for each in found if found[each] == best)
+def best_place(outlooks: dict[str, str], is_small: bool) -> str | None:
+    """Small notebooks share CPUs in pods, and others leave them that room. None: it fits nowhere."""
+    places = sorted(outlooks, key=lambda place: (place == "kubernetes") != is_small)
+    ranked = (e for best in ("now", "later", "unknown") for e in places if outlooks[e] == best)
     return next(ranked, None)

@@ -28,5 +28,4 @@ def test_a_plot_has_no_present_value_after_a_gap():
 def test_a_reason_is_explained_and_an_unknown_one_is_kept():
     assert reasons.of_job("AssocMaxJobsLimit").endswith("your jobs (AssocMaxJobsLimit)")
     assert reasons.of_job("Licenses") == "Licenses"
-    assert "free CPUs;" in reasons.of_pod("0/3 nodes are available: 3 Insufficient cpu.")
     assert "timetable" in reasons.of_job("ReqNodeNotAvail, May be reserved for other job")

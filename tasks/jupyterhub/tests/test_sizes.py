@@ -44,16 +44,6 @@ def test_a_size_has_to_fit_one_node_and_a_closed_node_may_return():
     node = {"total": size(4), "free": size(2), "is_open": True}
     assert [sizes.outlook(size(n), [node, node]) for n in (2, 3, 5)] == ["now", "later", "never"]
     assert sizes.outlook(size(1), [node | {"is_open": False}]) == "later"
-    assert sizes.outlook(size(1), []) == "later"
-
-
-def test_a_notebook_goes_to_the_lesson_unless_only_kubernetes_can_start_it():
-    size, none = {"cpus": 1, "memory": 1, "gpus": 0}, {"cpus": 0, "memory": 0, "gpus": 0}
-    free = {"is_open": True, "total": size, "free": size}
-    full = free | {"free": none}
-    assert sizes.prefers_room(size, [free], [free]) and sizes.prefers_room(size, [full], [full])
-    assert not sizes.prefers_room(size, [full], [free])
-    assert not sizes.prefers_room(size, [full | {"total": none}, free | {"is_open": False}], [full])
 
 
 def node(free, total=4, **more):
@@ -61,37 +51,30 @@ def node(free, total=4, **more):
 
 
 @pytest.mark.parametrize(
-    ("pods", "jobs", "best"),
+    ("pods", "jobs", "small", "large"),
     [
-        ([node(2)], [node(4)], "kubernetes"),
-        ([node(1)], [node(2)], "slurm"),
-        ([node(0)], [node(0)], "kubernetes"),
-        ([node(1, 1)], [node(0)], "slurm"),
-        ([node(1, 1)], [node(4, takes_notebooks=False)], None),
-        ([node(1, 1)], None, "slurm"),
-        (None, [node(0)], "slurm"),
-        (None, None, "kubernetes"),
-        ([node(4)], [node(4, name="ours", is_reserved=True)], "slurm"),
-        ([node(0)], [node(4, name="theirs", is_reserved=True)], "kubernetes"),
+        ("now", "now", "kubernetes", "slurm"),
+        ("later", "now", "slurm", "slurm"),
+        ("now", "later", "kubernetes", "kubernetes"),
+        ("later", "later", "kubernetes", "slurm"),
+        ("unknown", "later", "slurm", "slurm"),
+        ("never", "unknown", "slurm", "slurm"),
+        ("never", "never", None, None),
     ],
 )
-def test_a_notebook_goes_where_there_is_room(pods, jobs, best):
-    places = {"kubernetes": pods, "slurm": jobs and sizes.with_room(jobs, {"ours"})}
-    assert sizes.best_place(size(2), places) == best
+def test_a_notebook_goes_where_there_is_room(pods, jobs, small, large):
+    outlooks = {"kubernetes": pods, "slurm": jobs}
+    assert [sizes.best_place(outlooks, is_small) for is_small in (True, False)] == [small, large]
 
 
-def test_a_class_that_starts_between_two_reports_fills_both_places():
-    reports, starts = {"kubernetes": [node(1)], "slurm": [node(1), node(2)]}, []
-    for _ in range(6):
-        places = {
-            place: sizes.after_starts(nodes, [each for each in starts if each["where"] == place])
-            for place, nodes in reports.items()
-        }
-        starts.append(size(0.5) | {"where": sizes.best_place(size(0.5), places)})
-    assert [each["where"] for each in starts] == 2 * ["kubernetes"] + 3 * ["slurm"] + ["kubernetes"]
+def test_a_lesson_closes_its_nodes_to_others_and_starts_count_before_slurm_lists_them():
+    nodes = [node(4, name="theirs", is_reserved=True), node(2, name="ours", is_reserved=True)]
+    nodes = sizes.with_room(nodes, {"ours"})
+    after = [sizes.after_starts(nodes, count * [size(0.5)]) for count in range(3)]
+    assert [sizes.outlook(size(1), each) for each in after] == ["now", "now", "later"]
 
 
 def test_with_hyper_threading_a_notebook_in_slurm_takes_a_whole_core():
-    starts = 2 * [size(0.5) | {"where": "slurm"}]
+    starts = 2 * [size(0.5)]
     [after] = sizes.after_starts([node(6) | {"threads": 2}], starts)
     assert after["free"]["cpus"] == 2

@@ -12,6 +12,8 @@ from .plan import Plan
 
 DOWN = {"key": "cluster-os/down", "effect": "NoExecute"}
 MAINTENANCE = {"key": "cluster-os/maintenance", "effect": "NoExecute"}
+# On a node that has lent its share to SLURM.
+LENT = {"key": "cluster-os/lent", "effect": "PreferNoSchedule"}
 SERVER_LABEL = "node-role.kubernetes.io/control-plane"
 RELEASE = "cluster-os/delete-when-down"
 RBAC = "rbac.authorization.k8s.io"
@@ -72,10 +74,10 @@ class Chores:
         # An agent that restarts is no reason to evict pods.
         is_down = not node.is_up and not answers(node.ipv4, KUBELET_PORT)
         taints = item["spec"].get("taints", [])
-        others = [
-            taint for taint in taints if taint["key"] not in (DOWN["key"], MAINTENANCE["key"])
-        ]
-        wanted = others + [DOWN] * is_down + [MAINTENANCE] * (node.id in view.maintenance)
+        ours = [each["key"] for each in (DOWN, MAINTENANCE, LENT)]
+        wanted = [taint for taint in taints if taint["key"] not in ours]
+        wanted += [DOWN] * is_down + [MAINTENANCE] * (node.id in view.maintenance)
+        wanted += [LENT] * ((node.values.get("share") or {}).get("is_kept") is False)
         is_changed = {each["key"] for each in wanted} != {each["key"] for each in taints}
         is_unlabelled = node in plan.serving(view) and SERVER_LABEL not in labels
         new_labels: dict[str, str | None] = {SERVER_LABEL: "true"} if is_unlabelled else {}

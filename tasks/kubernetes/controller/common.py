@@ -28,6 +28,9 @@ class Settings(TypedDict):
     container: bool
     reserved_cpus: int
     reserved_mb: int
+    # The share that a node with SLURM keeps for pods, and the memory that they may borrow from jobs.
+    kept_cpus: int
+    jobs_mb: int
     has_budget: bool
     worker_access: str
     mutating: bool

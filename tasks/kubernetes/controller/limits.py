@@ -8,13 +8,15 @@ from .common import Settings
 SERVER_MB = 768
 # What a small server still leaves to pods: the hub and one notebook.
 MIN_PODS_MB = 1536
+# kubelet keeps it from the pods.
+EVICTION_MB = 100
 KUBELET = {
     # Under cgroup v2, kubelet would kill all processes of a container when one runs out of memory.
     "singleProcessOOMKill": True,
     "podPidsLimit": 4096,
     # By default, a full /shared on the system disk would evict all pods.
     "evictionHard": {
-        "memory.available": "100Mi",
+        "memory.available": f"{EVICTION_MB}Mi",
         "nodefs.available": "5%",
         "imagefs.available": "5%",
         "nodefs.inodesFree": "5%",
@@ -32,10 +34,16 @@ def memory_mb() -> int:
 def server_mb(settings: Settings) -> int:
     if settings.get("distribution") == "upstream" and not settings.get("has_budget"):
         return 0
-    return max(0, min(SERVER_MB, memory_mb() - settings["reserved_mb"] - MIN_PODS_MB))
+    share_mb = memory_mb() - settings["reserved_mb"] - settings.get("jobs_mb", 0)
+    return max(0, min(SERVER_MB, share_mb - MIN_PODS_MB))
 
 
 def pods_mb(settings: Settings, is_server: bool) -> int:
     if settings["left_out"]:
         return 0
     return memory_mb() - settings["reserved_mb"] - (server_mb(settings) if is_server else 0)
+
+
+def kept_mb(settings: Settings, is_server: bool) -> int:
+    """What pods have without borrowing, on a node that keeps its share."""
+    return pods_mb(settings, is_server) - settings.get("jobs_mb", 0)

@@ -8,11 +8,12 @@ from dataclasses import asdict
 from typing import Any
 
 from cluster_os.controller import Controller
+from cluster_os.holders import KEPT
 from cluster_os.kubernetes import ApiFailure
 from cluster_os.system import Failure, Waiting, log, write_file
 from cluster_os.view import Node, Values, View, read_view
 
-from . import join, operations, pki
+from . import join, operations, pki, share
 from .api import CREDENTIALS, Api, is_ready, refusals_of
 from .chores import Chores
 from .common import (
@@ -28,7 +29,7 @@ from .common import (
     systemctl,
 )
 from .images import Images
-from .limits import pods_mb
+from .limits import kept_mb, pods_mb
 from .member import LEAVING, Member, distribution_of, grant_for
 from .node_names import write_node_names
 from .plan import Plan, current_plan, is_safe, is_usable, stored_plan, with_usable_nodes
@@ -91,6 +92,8 @@ class Service(Controller):
             self.plan.save()
         plan, member = self.plan, self.member
         is_named = plan is not None and view.me.id in plan.servers
+        if must_keep := share.must_keep(settings, is_named):
+            write_file(KEPT, "")
         if settings["left_out"] and not is_named:
             if member.cluster:
                 self.forget()
@@ -116,6 +119,8 @@ class Service(Controller):
         self.enrol(view, plan, settings)
         self.start(view, plan, settings)
         self.check(view, plan, settings)
+        if not must_keep:
+            share.lend_when_empty(Api((self.via or view.me).ipv4), view.me.name)
 
     def must_keep_size(self, me: Node, digest: str) -> bool:
         """Whether only the size has changed, and the node's pods do not fit the new one."""
@@ -334,7 +339,8 @@ class Service(Controller):
                 "kubeconfig": str(KUBECONFIG),
                 "ctr": self.distribution.ctr,
             },
-            "memory_mb": {"pods": pods_mb(self.settings, member.is_server)},
+            "memory_mb": {"pods": kept_mb(self.settings, member.is_server) * KEPT.exists()},
+            "share": share.published(self.settings, member.is_server),
             # For the other nodes: plan.py and operations.py.
             "able": not left_out,
             "leaving": LEAVING.exists(),

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import re
 import ssl
 import time
 from collections.abc import Callable
@@ -11,6 +12,23 @@ from typing import Any
 from .system import Failure
 
 WATCH_S = 600
+SUFFIXES = (
+    {"": 1, "m": 1e-3}
+    | {name: 1000**power for power, name in enumerate("kMGTPE", 1)}
+    | {f"{name}i": 1024**power for power, name in enumerate("KMGTPE", 1)}
+)
+
+
+def amount(quantity: str) -> float:
+    number, suffix = re.findall(r"^([\d.]+(?:e-?\d+)?)(\w*)$", quantity)[0]
+    return float(number) * float(SUFFIXES[suffix])
+
+
+def requested(pod: dict[str, Any], resource: str) -> float:
+    spec = pod["spec"]
+    sidecars = [each for each in spec.get("initContainers", []) if each.get("restartPolicy")]
+    requests = [each["resources"].get("requests", {}) for each in spec["containers"] + sidecars]
+    return sum(amount(each.get(resource, "0")) for each in requests)
 
 
 class ApiFailure(Failure):

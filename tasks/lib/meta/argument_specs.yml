@@ -20,10 +20,14 @@ argument_specs:
         context: {unit: MiB, min: 256, read_by: [users, slurm, kubernetes], default_text: 'by the node''s size'}
       kubernetes_share:
         description: >-
-          The cores and memory for Kubernetes on a node that also runs SLURM; at least one core and 1.5 GiB.
+          A fixed part of the cores and memory for Kubernetes on a node that also runs SLURM; at least one core and 1.5 GiB.
         type: float
-        default: 25
-        context: {unit: percent, min: 1, max: 90, read_by: [users, slurm, kubernetes]}
+        context:
+          unit: percent
+          min: 1
+          max: 90
+          read_by: [users, slurm, kubernetes]
+          default_text: 'it follows demand; 25 with the role apps, or without jupyterhub'
       hub_name:
         description: >-
           The cluster's name in links, in its certificate and for the site's login. The cluster answers for a name in

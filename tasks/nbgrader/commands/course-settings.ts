@@ -23,19 +23,27 @@ const unchanged = (about: string): Edit => ({ about, apply: (document) => docume
 const describe = (lessons: readonly Lesson[]): string =>
   lessons.map(({ hours, nodes }) => `${hours} on ${nodes}`).join('; ') || 'none'
 
+/** With the group of nodes of each lesson that the course then has. */
+type HoursEdit = Edit & { readonly groups: readonly string[] }
+
+const staying = (lessons: readonly Lesson[]): HoursEdit => ({
+  ...unchanged(describe(lessons)),
+  groups: lessons.map(({ nodes }) => nodes),
+})
+
 /** `hours` replace the course's lessons. Without them, the lessons stay. */
 export function hoursEdit(
   course: string,
   { hours, nodes }: { readonly hours?: readonly string[]; readonly nodes?: string },
   view: ConfigView,
-): Edit {
+): HoursEdit {
   const { roles, vars } = activeDesired(view)
   const slurm = roles.get('slurm')
   const stored: unknown = slurm?.vars[TIMETABLE] ?? vars[TIMETABLE] ?? []
   const before = Array.isArray(stored) ? (stored as Lesson[]) : []
   const own = before.filter((each) => each.course === course)
   if (hours === undefined) {
-    if (nodes === undefined) return unchanged(describe(own))
+    if (nodes === undefined) return staying(own)
     throw usage('--nodes needs --hours', '--hours "Tue 10:00-12:00"')
   }
   if (slurm?.isOff !== false || stored !== before) {
@@ -44,10 +52,10 @@ export function hoursEdit(
   const lessons = hours
     .filter((each) => each !== 'none')
     .map((each) => ({ nodes: nodes ?? own[0]?.nodes ?? 'all', course, hours: each }))
-  if (describe(lessons) === describe(own)) return unchanged(describe(own))
+  if (describe(lessons) === describe(own)) return staying(own)
   const value = JSON.stringify([...before.filter((each) => !own.includes(each)), ...lessons])
   const path = ['roles', 'slurm', 'vars', TIMETABLE]
-  return { about: describe(lessons), apply: (document) => withSetting(document, path, value) }
+  return { ...staying(lessons), apply: (document) => withSetting(document, path, value) }
 }
 
 /** Switches nbgrader on, unless the operator has switched it off. */

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import {
   activeConfig,
   applyWithInvitations,
+  askMembers,
   type CommandContext,
   escapeLine,
   inState,
@@ -20,6 +21,7 @@ import {
   withServicesNamed,
 } from '../../../agent/src/cli/service-api.ts'
 import { type Edit, gradingEdit, hoursEdit } from './course-settings.ts'
+import { roomLine } from './room.ts'
 import { seatRows, seatsLine } from './seats.ts'
 import { teacherRows } from './teachers.ts'
 import { usage } from './usage.ts'
@@ -91,8 +93,9 @@ async function addCourse(
     (row) => !teachers.some(({ entry }) => entry.name === row.entry.name),
   )
   const seats = seatRows(name, { students, teachers, uids }, view, flags)
+  const hours = hoursEdit(name, flags, view)
   const edits: [string, Edit][] = [
-    ['hours', hoursEdit(name, flags, view)],
+    ['hours', hours],
     ['grading', gradingEdit(view)],
   ]
   const { environment, ...rest } = flags
@@ -102,6 +105,7 @@ async function addCourse(
     const apply = await addAsPart(name, environment, view, rest, context)
     edits.unshift(['environment', { about: `${name}, from ${environment}`, apply }])
   }
+  const rows = [...students, ...teachers]
   const lines = [
     ['course', name],
     ['students', summaryOf(students)],
@@ -109,6 +113,7 @@ async function addCourse(
     ['teachers', summaryOf(teachers)],
     ['seats', seatsLine(seats)],
     ...edits.map(([label, { about }]) => [label, about]),
+    ['room', roomLine(await askMembers(flags, context), rows.length + seats.length, hours.groups)],
   ]
   context.write(`${table(lines.map((cells) => cells.map((each) => escapeLine(each))))}\n`)
   const complete = async (withUsers: string): Promise<string> => {
@@ -121,7 +126,6 @@ async function addCourse(
       hint: 'run the command again',
     })
   }
-  const rows = [...students, ...teachers]
   const others = [...inState([...rows, ...seats], 'changed'), ...inState(seats, 'new')]
   const change = { invited: inState(rows, 'new'), others, uids, complete }
   return applyWithInvitations(change, view, flags, context)

@@ -3,7 +3,7 @@ a new leader needs the playbook on the other nodes."""
 
 import time
 
-from cluster_os import live
+from cluster_os import holders, live
 from cluster_os.system import invocation, log, run, succeeds, write_file
 from cluster_os.view import Node, View
 
@@ -54,7 +54,7 @@ class Registration:
 
     def begin(self, view: View, controllers: list[str]) -> None:
         """`controllers`: the running slurmctld's ids. That one may not answer yet."""
-        cause = view.revision, controllers
+        cause = view.revision, controllers, holders.KEPT.exists()
         if controllers and not view.paused and cause != self.begun:
             self.begun = cause
             succeeds(slurm.SCRIPT, "node-sync")

@@ -12,9 +12,9 @@ from cluster_os.system import Failure, log
 from . import slurm
 from .timetable import PREFIX, Period
 
-# FLEX: SLURM would otherwise kill the notebooks at the lesson's end.
+# FLEX: SLURM would otherwise kill notebooks and their holders at the period's end.
 LESSON_FLAGS = "IGNORE_JOBS,NO_HOLD_JOBS_AFTER,FLEX"
-CLOSED_FLAGS = "IGNORE_JOBS,NO_HOLD_JOBS_AFTER,OVERLAP"
+CLOSED_FLAGS = f"{LESSON_FLAGS},OVERLAP"
 # A reservation needs a user.
 ONLY_ROOT = frozenset({"root"})
 # A hold ends by itself if the leader dies.
@@ -27,6 +27,7 @@ class Reservation:
     end: int
     nodes: frozenset[str]
     users: frozenset[str]
+    is_flex: bool = True
 
 
 @functools.lru_cache
@@ -42,7 +43,8 @@ def read() -> dict[str, Reservation]:
             start, end = int(field["StartTime"]), int(field["EndTime"])
             nodes = names_in(field["Nodes"]) if field["NodeCnt"] != "0" else frozenset()
             users = frozenset(field["Users"].split(","))
-            found[field["ReservationName"]] = Reservation(start, end, nodes, users)
+            is_flex = "FLEX" in field["Flags"]
+            found[field["ReservationName"]] = Reservation(start, end, nodes, users, is_flex)
     return found
 
 
@@ -64,6 +66,9 @@ def ensure(period: Period, users: frozenset[str], found: Reservation | None) -> 
         change("create", period.name, *times, nodes, f"Flags={flags}", "Users=root")
     elif found.nodes != period.nodes:
         change("update", period.name, nodes)
+    # Release 1.1 has made it.
+    if found and not found.is_flex:
+        change("update", period.name, "Flags+=FLEX")
     # A step of its own, so that a user whom SLURM does not know yet leaves the nodes reserved.
     if users | ONLY_ROOT != (found.users if found else ONLY_ROOT):
         change("update", period.name, f"Users={','.join(sorted(users | ONLY_ROOT))}")

@@ -3,16 +3,28 @@ publishes a mark for each node that takes no jobs, and a node asks when its mark
 
 import math
 import re
+import threading
 import time
 from contextlib import suppress
 from pathlib import Path
 
+from cluster_os import holders
 from cluster_os.controller import Controller
 from cluster_os.lister import Lister
 from cluster_os.system import Failure, Waiting, invocation, read_text, run
 from cluster_os.view import Values, View
 
-from . import cpus, fill_guard, job_processes, launches, leftovers, private_tmp, slurm, watch
+from . import (
+    cpus,
+    fill_guard,
+    job_processes,
+    launches,
+    leftovers,
+    pod_cores,
+    private_tmp,
+    slurm,
+    watch,
+)
 from .fence import Fence
 from .members import AbsentNodes, Registration
 from .recovery import BY_SLURM, Recovery, resume_command
@@ -67,6 +79,7 @@ class Slurm(Controller):
     def __init__(self) -> None:
         self.recovery, self.queue, self.saver = Recovery(), watch.QueueWatch(), Saver()
         self.saver.start()
+        threading.Thread(target=pod_cores.follow, daemon=True).start()
         self.fence = Fence()
         self.rooms, self.absent, self.registration = Rooms(), AbsentNodes(), Registration()
         self.guard, self.memory_mb = fill_guard.FillGuard(), 0
@@ -155,7 +168,7 @@ class Slurm(Controller):
         ]
         features = {each: read_text(each) for each in ETC.glob("features.d/*")}
         started = [invocation(f"{unit}.service") for unit in UNITS] + controllers_of(view)
-        role = view.revision, view.paused
+        role = view.revision, view.paused, holders.KEPT.exists()
         can_resize = RESIZING.exists() and not slurm.has_jobs() and not private_tmp.lacks_plugin()
         return role, marks, started, features, self.silent_mounts(), SLEPT.exists(), can_resize
 

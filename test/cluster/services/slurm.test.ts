@@ -104,6 +104,7 @@ test("Kubernetes' share is left out, unless the node is too small for it", async
 })
 
 const BUDGET = { cluster_os_roles: ['kubernetes', 'slurm'] }
+const POOL = { cluster_os_roles: ['jupyterhub', 'kubernetes', 'slurm'] }
 
 /** The MiB of the system, jobs, pods and logins. */
 async function partsOf(memoryMb: number, vars: object = {}): Promise<number[]> {
@@ -119,7 +120,7 @@ test("the budget's parts are those of the manual", async () => {
   const rows = [...manual.matchAll(/^\| \d+ GiB \| (\d+) \| ([\d |]+) \|$/gm)]
   assert.equal(rows.length, 4)
   for (const [, memoryMb, parts = ''] of rows) {
-    assert.deepEqual(await partsOf(Number(memoryMb)), parts.split(' | ').map(Number))
+    assert.deepEqual(await partsOf(Number(memoryMb), POOL), parts.split(' | ').map(Number))
   }
 })
 
@@ -127,6 +128,7 @@ test('the parts add up on every node, and leave room for a job of the default si
   const settings = [
     {},
     { cluster_os_roles: ['slurm'] },
+    POOL,
     { kubernetes_share: 90 },
     { memory_for_logins: 100_000 },
   ]

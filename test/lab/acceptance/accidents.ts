@@ -39,8 +39,8 @@ export function accidentTests(test: Suite, lab: ServicesLab): void {
       const [jobs, podsKib = 0, logins = 0] = enforced
         .split('\n')
         .map((e) => Number.parseInt(e, 10))
-      // kubelet keeps 100 MiB of the pods' part free.
-      const pods = Math.floor(podsKib / 1024) + 100
+      // kubelet keeps 100 MiB free, and also admits what pods may borrow from jobs.
+      const pods = Math.floor(podsKib / 1024) + 100 - (jobs ?? 0)
       const system = parts?.system ?? 0
       assert.deepEqual(parts, { node: node.name, system, jobs, pods, logins: logins / 2 ** 20 })
       assert.ok(system >= 896 + 768, shown)

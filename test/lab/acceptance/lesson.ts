@@ -60,7 +60,7 @@ async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
   await untilShown(page, '#history', /up: 3 now/)
   await untilShown(page, '#queue tr', /later\s*student\.0\s*waiting.*on hold/s)
   await untilShown(page, '#services', /\d+ of \d+ services are healthy/)
-  await untilShown(page, '#free', /Kubernetes\)\s+[\d.]+ CPU.*SLURM\)\s+3 CPUs/s)
+  await untilShown(page, '#free', /Kubernetes\)\s+room for \d+ small.*SLURM\)\s+3 CPUs/s)
   await untilShown(page, '#nodes tr', /0 of 1\s+\(\d+ more for Kubernetes/)
   assert.equal(await page.locator('main i, #usage, #backups').count(), 0)
   await screenshot(page, 'cluster.png', true)

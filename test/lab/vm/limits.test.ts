@@ -7,6 +7,7 @@ import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { assertCellRunsOutOfMemory } from '../acceptance/accidents.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
+import { HOLDERS, startNotebook, stopAllNotebooks, untilNoHolder } from '../acceptance/pool.ts'
 import { assertClosed, documented } from '../acceptance/ports.ts'
 import { sbatch } from '../acceptance/slurm.ts'
 import { statusOn } from '../cluster.ts'
@@ -45,6 +46,12 @@ for count in range(300):
         break
 print(count)`
 
+/** Prints the part of the time in which it had its core. Emulation disturbs that less than a duration. */
+const BUSY = `python3 -c 'import time
+began, used = time.monotonic(), time.process_time()
+while time.monotonic() < began + 40: pass
+print((time.process_time() - used) / (time.monotonic() - began))'`
+
 let shop: Workshop
 let room: Room
 let pc: Guest
@@ -73,7 +80,7 @@ test.before(async () => {
   await $`ssh-keygen -q -t ed25519 -N ${''} -f ${shop.at('key')}`
   await $`truncate --size 400M ${shop.at('scratch')}`
   room = await Room.around(lab.cluster.started, shop)
-  const board = ['-m', '4608', '-smp', '3']
+  const board = ['-m', '7168', '-smp', '3']
   const devices = [await room.cable(), board, device.sata(shop.at('scratch'), 'SCRATCH')]
   pc = await startWorker('pc', devices, lab.node, shop, new Operator(lab.cluster.started.lab))
   await untilTrue('kubectl get node pc | grep -w Ready && cluster-os status --wait')
@@ -101,7 +108,8 @@ test("the worker has cgroup v2 and the kernel's WireGuard, and they enforce its 
     'cd /sys/fs/cgroup; cat kubepods.slice/memory.max user.slice/memory.max',
   )
   const mibs = limits.split('\n').map((bytes) => Math.floor(Number(bytes) / 2 ** 20))
-  assert.deepEqual(mibs, [parts?.pods, parts?.logins])
+  // On a worker, pods have only what they borrow from jobs.
+  assert.deepEqual([...mibs, 0], [parts?.jobs, parts?.logins, parts?.pods])
 })
 
 test('a job that exceeds its memory is killed', async () => {
@@ -155,6 +163,47 @@ test('a cell that exceeds its memory loses only its kernel', async () => {
   await pc.read(`systemd-run -q sh -c 'while sleep 10; do echo max | tee ${quotas}; done'`)
   await assertCellRunsOutOfMemory(lab.node)
   assert.match(await pc.read('journalctl -k -g oom-kill:'), /oom_memcg=\/kubepods\.slice/)
+  await assertOthersGoOn()
+})
+
+test('three busy notebooks share one core, and a job beside them keeps its own', async () => {
+  await stopAllNotebooks(lab.node)
+  await untilNoHolder(lab.node)
+  const job = async () => Number(await lab.as('demo', `srun --mem 100 ${BUSY}`))
+  for (const name of ['a', 'b', 'c']) await startNotebook(lab.node, `demo/${name}`, { memory: 0.5 })
+  assert.equal(await lab.node.read(`${HOLDERS} -o '%N %T'`), 'pc RUNNING')
+  const alone = await job()
+  const names = await lab.node.read('kubectl -n jupyter get pods -l app!=hub -o name')
+  const inPods = (script: string) =>
+    Promise.all(
+      names.split('\n').map((pod) => lab.node.sh(`kubectl -n jupyter exec ${pod} -- ${script}`)),
+    )
+  await inPods("sh -c 'while test ! -e /tmp/end; do :; done >/dev/null 2>&1 &'")
+  const running = job()
+  await pc.until('grep -x . /sys/fs/cgroup/kubepods.slice/cpuset.cpus && pgrep -u demo -f began')
+  const usage =
+    'cat /proc/uptime /sys/fs/cgroup/kubepods.slice/*/*/cpu.stat | grep -E "^([0-9]|usage_)"'
+  const read = async () =>
+    [...(await pc.read(usage)).matchAll(/^(?:\w+ )?([\d.]+)/gm)].map(([, n]) => Number(n))
+  const [began = 0, ...before] = await read()
+  await pc.read('sleep 10')
+  const [ended = 0, ...after] = await read()
+  const cores = after.map((usec, at) => (usec - (before[at] ?? 0)) / 1e6 / (ended - began))
+  const beside = await running
+  console.log(`the job had ${alone} and ${beside} of its core; the pods had ${cores.join(', ')}`)
+  assert.equal(cores.filter((each) => each > 0.15 && each < 0.4).length, 3)
+  assert.ok(alone / beside <= 1.1)
+  await assertOthersGoOn()
+  await stopAllNotebooks(lab.node)
+  await untilNoHolder(lab.node)
+})
+
+test('while jobs fill every core, the homes answer and no service restarts', async () => {
+  await lab.as(
+    'demo',
+    `srun --mem 100 --ntasks 2 ${BUSY} & job=$!
+    while kill -0 $job 2>/dev/null; do ssh pc 'date >written'; done; wait $job`,
+  )
   await assertOthersGoOn()
 })
 

@@ -8,6 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TypeVar
 
+from cluster_os import holders
 from cluster_os.system import Failure, log, run
 
 from ..slurm import OWN, SHUTDOWN, has_controller
@@ -66,8 +67,10 @@ def across_handover(ask: Callable[[], T]) -> T:
 
 
 def jobs_on(name: str, *options: str) -> list[str]:
+    """Without holders, which the hub ends once Kubernetes has moved the node's pods."""
     squeue = ["squeue", "--noheader", *options, f"--nodelist={name}", "--format=%i"]
-    return across_handover(lambda: run(*squeue)).split()
+    skipped = across_handover(lambda: run(*squeue, *holders.SELECTION)).split()
+    return [job for job in across_handover(lambda: run(*squeue)).split() if job not in skipped]
 
 
 def await_jobs(name: str) -> None:
