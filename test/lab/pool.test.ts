@@ -6,10 +6,10 @@ import { bringBack, leaderOf } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import {
   askForNotebook,
-  askHub,
   HOLDERS,
   notebooks,
   overbooked,
+  progressOf,
   startNotebook,
   stopAllNotebooks,
   stopNotebook,
@@ -67,8 +67,8 @@ test('with the queue full notebooks start, a further one says why it waits, and 
   assert.equal(await lab.node.read(HOLDERS), '')
   await askForNotebook(lab.node, 'other/a', SIZE)
   await untilTrue(`${HOLDERS} -t PD | grep .`)
-  const progress = await askHub(lab.node, 'GET', 'users/other/servers/a/progress')
-  assert.match(progress.stdout, /number 1 in the queue: jobs have the other cores/)
+  const progress = await progressOf(lab.node, 'other/a')
+  assert.match(progress, /number 1 in the queue: jobs have the other cores/)
   await lab.node.read(`scancel $(squeue -h -u other -w ${worker.name} -o %i | head -n 1)`)
   await untilReady(lab.node, 'other/a')
   await untilTrue(`${HOLDERS} -o '%N %l' | grep -x '${worker.name} UNLIMITED'`)

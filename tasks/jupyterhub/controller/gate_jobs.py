@@ -17,7 +17,7 @@ MAX_ROWS = 50
 PLAIN = ["env", "SLURM_TIME_FORMAT=%s", "SLURM_BITSTR_LEN=0"]
 QUEUE = {"id": "JobArrayID", "name": "Name", "user": "UserName", "state": "State"}
 QUEUE |= {"cpus": "NumCPUs", "time": "TimeUsed", "nodes": "NodeList", "reason": "Reason"}
-QUEUE |= {"host": "BatchHost", "partition": "Partition"}
+QUEUE |= {"host": "BatchHost"}
 
 
 def duration(text: str) -> str:

@@ -13,7 +13,8 @@ from cluster_os.system import Failure, run
 from . import gate_jobs, gate_lessons, gate_own_jobs
 from .gate_users import Account, account_of, as_user, settings
 
-CLOSED = re.compile("(?<!_)DOWN|DRAIN|FAIL|NOT_RESPONDING|UNKNOWN")
+# A node that sleeps or wakes is open.
+CLOSED = re.compile("(?<!_)DOWN|DRAIN|FAIL|UNKNOWN|^(?!.*POWER).*NOT_RESPONDING")
 
 
 def cluster_os(*words: str) -> Any:

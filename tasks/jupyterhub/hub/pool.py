@@ -8,7 +8,7 @@ import asyncio
 import hashlib
 import math
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import asdict, dataclass, field
 from typing import Any
@@ -24,21 +24,29 @@ SURPLUS_S = 45
 WAITING_S, HOLDING_S, IDLE_S = 3, 15, 60
 # So long, a start waits for SLURM's answer. Then it uses the last one.
 PATIENCE_S = 3
+# An older list of nodes may have one that has died.
+FRESH_S = 10
+# Between two changes of the holders, should they keep failing.
+ORDER_S = 0.5
 
 
 class Reading:
     """The last answer of the gate to one request."""
 
-    def __init__(self, part: str) -> None:
-        self.part = part
+    def __init__(self, part: str, on_answer: Callable[[], None]) -> None:
+        self.part, self.on_answer = part, on_answer
         self.value: dict[str, Any] | None = None
-        # When the request for the value began, and the last request.
-        self.at = self.asked_at = -math.inf
+        # When the request for the value began and ended, and when the last request began.
+        self.at = self.answered_at = self.asked_at = -math.inf
         self._running: asyncio.Future[None] | None = None
 
     @property
     def is_current(self) -> bool:
         return self.value is not None and self.at == self.asked_at
+
+    @property
+    def age_s(self) -> float:
+        return time.monotonic() - self.answered_at
 
     def ask(self, **more: object) -> None:
         self.asked_at = time.monotonic()
@@ -46,11 +54,14 @@ class Reading:
 
     async def _fetch(self, more: dict[str, object]) -> None:
         try:
-            self.value, self.at = await gate(ask="pool", pool=self.part, **more), self.asked_at
+            self.value = await gate(ask="pool", pool=self.part, **more)
         except RuntimeError as error:
             app_log.warning("Placing notebooks: %s", error)
+            return
         finally:
             self._running = None
+        self.at, self.answered_at = self.asked_at, time.monotonic()
+        self.on_answer()
 
     async def refresh(self, max_age_s: float) -> None:
         if not self._running and time.monotonic() - self.asked_at >= max_age_s:
@@ -77,7 +88,7 @@ def key_of(booking: Booking) -> str:
 
 class Pool:
     def __init__(self) -> None:
-        self.kubernetes, self.slurm = Reading("kubernetes"), Reading("slurm")
+        self.kubernetes, self.slurm = Reading("kubernetes", self.step), Reading("slurm", self.step)
         self.starts: list[Start] = []
         self._surplus_since: dict[str, float] = {}
         # Holders that may have ended, whatever the last answer says.
@@ -112,7 +123,7 @@ class Pool:
 
     def nodes(self) -> list[Node] | None:
         """With the notebooks that have been placed. None: Kubernetes does not answer."""
-        if self.kubernetes.value is None or time.monotonic() - self.kubernetes.at > 2 * IDLE_S:
+        if self.kubernetes.value is None or self.kubernetes.age_s > 2 * IDLE_S:
             return None
         self.starts = [each for each in self.starts if each.ended_at > self.kubernetes.at]
         pods = {(each["name"], each["node"]): each for each in self.kubernetes.value["pods"]}
@@ -124,14 +135,14 @@ class Pool:
         return ledger.nodes_of(listed, self._ledger())
 
     def step(self) -> None:
-        if not self.kubernetes.is_current or (nodes := self.nodes()) is None:
+        if self.kubernetes.age_s > FRESH_S or (nodes := self.nodes()) is None:
             return
         plan = Plan(nodes, time.time())
         for start in self.waiting:
             start.outcome = plan.add(start.wish)
             if start.outcome.stage in ("placed", "never"):
                 start.is_placed.set()
-        if self.slurm.is_current:
+        if self.slurm.is_current and time.monotonic() - self._ordered_at >= ORDER_S:
             self._order(plan)
 
     def _order(self, plan: Plan) -> None:

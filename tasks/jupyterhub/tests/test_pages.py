@@ -1,3 +1,6 @@
+import pytest
+
+from ..controller.gate_reports import slurm_node
 from ..hub import reasons
 from ..hub.plots import path_of, plots_of, ticks_of
 
@@ -29,3 +32,17 @@ def test_a_reason_is_explained_and_an_unknown_one_is_kept():
     assert reasons.of_job("AssocMaxJobsLimit").endswith("your jobs (AssocMaxJobsLimit)")
     assert reasons.of_job("Licenses") == "Licenses"
     assert "timetable" in reasons.of_job("ReqNodeNotAvail, May be reserved for other job")
+
+
+@pytest.mark.parametrize(
+    ("state", "is_open"),
+    [
+        ("IDLE+POWERED_DOWN", True),
+        ("MIXED+NOT_RESPONDING+POWERING_UP", True),
+        ("IDLE+NOT_RESPONDING", False),
+        ("DOWN+POWERED_DOWN", False),
+    ],
+)
+def test_a_node_that_sleeps_or_wakes_takes_work(state, is_open):
+    line = f"NodeName=a CPUAlloc=0 CPUEfctv=2 AvailableFeatures= RealMemory=9 AllocMem=0 State={state}"
+    assert slurm_node(f"{line} ThreadsPerCore=1 CfgTRES= AllocTRES=")["is_open"] == is_open

@@ -16,7 +16,7 @@ try:
 except urllib.error.HTTPError as error:
     sys.exit(f"{error} {error.read()}")`
 
-export const askHub = (node: TestNode, method: string, path: string, body?: object) =>
+const askHub = (node: TestNode, method: string, path: string, body?: object) =>
   node.sh(`python3 -c ${quoteWord(CALL)} ${method} ${path} '${body ? JSON.stringify(body) : ''}'`)
 
 /** `id`: USER/NAME. */
@@ -27,6 +27,9 @@ export async function askForNotebook(node: TestNode, id: string, size: object) {
   await askHub(node, 'POST', `users/${id.split('/')[0]}`, {})
   return askHub(node, 'POST', pathOf(id), { cpus: 1, hours: 1, ...size })
 }
+
+export const progressOf = async (node: TestNode, id: string): Promise<string> =>
+  (await askHub(node, 'GET', `${pathOf(id)}/progress`)).stdout
 
 export const stopNotebook = (node: TestNode, id: string) =>
   askHub(node, 'DELETE', pathOf(id), { remove: true })
