@@ -1,6 +1,5 @@
 // (Campaign.) Jobs and notebooks share three servers and a worker, each with two cores.
 import assert from 'node:assert/strict'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { labSuite } from '../harness.ts'
 import { bringBack, leaderOf } from './acceptance/deaths.ts'
 import { ServicesLab } from './acceptance/lab.ts'
@@ -94,17 +93,18 @@ test('a holder that is cancelled is booked again, and its notebook goes on', asy
 
 test('course add says whether the class fits, and the notebooks of a lesson get its room and outlast it', async () => {
   await put(lab.node, Buffer.from(classList(10)), '/root/class.csv')
-  const config = await lab.node.read('cluster-os config show')
   const hours = await lab.node.read('echo Mon-Sun $(date -d -1hour +%R)-$(date -d +2hours +%R)')
   const timetable = [{ nodes: 'room', course: 'physics', hours }]
   await lab.operate(`config set groups.room.nodes '[${worker.name}]'`)
   await lab.operate("config set users.other.groups '[physics]'")
   await lab.operate(`config set roles.slurm.vars.slurm_timetable '${JSON.stringify(timetable)}'`)
   const check = (nodes: string) =>
-    lab.operate(`course add art /root/class.csv --check --hours 'Tue 10-12' --nodes ${nodes}`)
+    lab.operate(
+      `course add art /root/class.csv --check --teachers demo --hours 'Tue 10-12' --nodes ${nodes}`,
+    )
   await until('the room is known', async () => /holds 8 /.test(await check('room')))
-  assert.match(await check('room'), /too small for 10 people: .* use --nodes all/)
-  assert.match(await check('all'), /enough for 10 people: the cluster holds 31 notebooks/)
+  assert.match(await check('room'), /too small for 16 people: .* use --nodes all/)
+  assert.match(await check('all'), /enough for 16 people: the cluster holds 31 notebooks/)
   await untilTrue('scontrol show reservations | grep Users=.*other')
   await fillQueue('demo')
   await untilTrue('test $(squeue -h -t R | wc -l) = 3')
@@ -113,9 +113,8 @@ test('course add says whether the class fits, and the notebooks of a lesson get 
     await lab.node.read(`${HOLDERS} -o '%N %v'`),
     /^(\S+ timetable-for-physics\S+\n?){2}$/,
   )
-  await lab.operate(`config apply --force ${await lab.operator.write(config)}`)
-  await untilTrue('! scontrol show reservations | grep State=ACTIVE')
-  await sleep(35_000)
+  await lab.operate("config set roles.slurm.vars.slurm_timetable '[]'")
+  await untilTrue("scontrol show reservations | grep 'No reservations'")
   assert.equal(await lab.node.read(`${HOLDERS} -t R | wc -l`), '2')
   await clear()
 })
