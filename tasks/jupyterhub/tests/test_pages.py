@@ -44,5 +44,7 @@ def test_a_reason_is_explained_and_an_unknown_one_is_kept():
     ],
 )
 def test_a_node_that_sleeps_or_wakes_takes_work(state, is_open):
-    line = f"NodeName=a CPUAlloc=0 CPUEfctv=2 AvailableFeatures= RealMemory=9 AllocMem=0 State={state}"
+    line = (
+        f"NodeName=a CPUAlloc=0 CPUEfctv=2 AvailableFeatures= RealMemory=9 AllocMem=0 State={state}"
+    )
     assert slurm_node(f"{line} ThreadsPerCore=1 CfgTRES= AllocTRES=")["is_open"] == is_open

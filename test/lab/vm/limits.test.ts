@@ -6,6 +6,7 @@ import { copyPacked, packedFor } from '../../../lab/packed.ts'
 import { $ } from '../../../tooling/command.ts'
 import { labSuite } from '../../harness.ts'
 import { assertCellRunsOutOfMemory } from '../acceptance/accidents.ts'
+import { assertEditorInJob } from '../acceptance/editor.ts'
 import { ServicesLab } from '../acceptance/lab.ts'
 import { HOLDERS, startNotebook, stopAllNotebooks, untilNoHolder } from '../acceptance/pool.ts'
 import { assertClosed, documented } from '../acceptance/ports.ts'
@@ -13,6 +14,7 @@ import { sbatch } from '../acceptance/slurm.ts'
 import { statusOn } from '../cluster.ts'
 import { marks, RELEASE, RIGHT, submit } from '../course/grading.ts'
 import { TEACHERS } from '../course/people.ts'
+import { assertPageExplainsMemory } from '../job-pages/memory.ts'
 import { untilState } from '../jobs.ts'
 import { runCell } from '../kubernetes.ts'
 import { untilThere } from '../wait.ts'
@@ -117,6 +119,11 @@ test('a job that exceeds its memory is killed', async () => {
   assert.match(stderr, /oom_kill event/)
   await assertOthersGoOn()
 })
+
+test('the page says that a job ran out of memory, and runs it again with more', () =>
+  assertPageExplainsMemory(lab, 'pc'))
+
+test("an editor's connections land in one job's cgroup", () => assertEditorInJob(lab, 'pc'))
 
 test('a login that exceeds the memory of all logins loses that process, and goes on', async () => {
   const script = `${takeMemory(1500)}; echo $?`
