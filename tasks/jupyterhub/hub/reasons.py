@@ -136,7 +136,7 @@ def ending(job: Job) -> str:
             who = {"": "", "root": " by the operator or the cluster"}.get(
                 job["by"], f" by {job['by']}"
             )
-            return f"It was cancelled{who}{'' if job['nodes'] else ' before it started'}."
+            return f"It was cancelled{who}{'' if job['nodes'] else ' while it waited'}."
     return STATES.get(job["state"], "")
 
 

@@ -91,7 +91,7 @@ function waitingTests(test: Suite, lab: ServicesLab): void {
         /never start.*no node free for more than 120 minutes/,
       )
       await lab.operate(`config unset ${timetable}`)
-      await untilThere(lab.node, 'test -z "$(sinfo -hT)"')
+      await untilThere(lab.node, "sinfo -T | grep 'No reservations'")
     }))
 }
 
@@ -108,14 +108,18 @@ export function causeTests(test: Suite, lab: ServicesLab): void {
       const refused = await lab.node.read('squeue -h -t all -n large -S -i -o %i | head -1')
       expected.set(refused, /failed – – – SLURM refused it.*It asked for 64 CPUs and 32 GiB/)
 
+      const cancelled = await sbatch(lab, 'demo', FOR_EVER, '--hold')
+      await lab.node.read(`scancel ${cancelled}`)
+      expected.set(cancelled, /cancelled by the operator or the cluster while it waited/)
+
       const lost = await sbatch(lab, 'demo', FOR_EVER, '--no-requeue')
       const again = await sbatch(lab, 'demo', FOR_EVER)
       for (const id of [lost, again]) await untilState(lab.node, id, 'RUNNING')
       await lab.node.read('scontrol update NodeName=node1 State=DOWN Reason=lost')
       await read(page, again, /put back in the queue.*node is lost/)
-      await lab.node.read(`scancel ${again}; scontrol update NodeName=node1 State=RESUME`)
+      await lab.node.read(`scancel ${again}; systemctl restart slurmd`)
+      await untilThere(lab.node, 'sinfo -h -t idle -o %n | grep node1')
       expected.set(lost, /node lost.*Its node node1 was lost.*Submit it again/)
-      expected.set(again, /cancelled by the operator/)
 
       for (const [id, why] of expected) await read(page, id, why)
       await forgetEnded(lab)

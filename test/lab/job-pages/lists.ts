@@ -101,7 +101,7 @@ export function listTests(test: Suite, lab: ServicesLab): void {
       page.once('dialog', (dialog) => void dialog.dismiss())
       await button(page, `Cancel job ${array}`).click()
       await lab.as('demo', `scancel ${single}`)
-      await page.locator(rowOf(single), { hasText: 'cancelled by you before it started' }).waitFor()
+      await page.locator(rowOf(single), { hasText: 'cancelled by you while it waited' }).waitFor()
       assert.equal(await page.evaluate('document.activeElement.ariaLabel'), `Cancel job ${array}`)
       page.once('dialog', (dialog) => void dialog.accept())
       await page.keyboard.press('Enter')

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { stopNotebook } from '../browser.ts'
+import { CONVERGED_MS } from '../cluster.ts'
 import { button } from '../course/pages.ts'
 import { untilThere } from '../wait.ts'
 import { alone, write } from './pages.ts'
@@ -27,9 +28,10 @@ export function programTests(test: Suite, lab: ServicesLab): void {
       await untilThere(lab.node, "pgrep -U demo -f 'bash --init-file'")
       await page.keyboard.type(`python3 -m http.server -b 127.0.0.1 -d site ${PORT} &\n`)
       await untilThere(lab.node, `ss -Htln sport = ${PORT} | grep .`)
-      const opened = page.context().waitForEvent('page')
+      const opened = page.context().waitForEvent('page', { timeout: CONVERGED_MS })
       await page.keyboard.type(`"$BROWSER" http://localhost:${PORT}/\n`)
       const program = await opened
+      program.setDefaultTimeout(CONVERGED_MS)
       await program.getByText('Directory listing').waitFor()
       await program.goto(`${PROGRAM}/sub`)
       assert.equal(new URL(program.url()).pathname, `${PROGRAM}/sub/`)

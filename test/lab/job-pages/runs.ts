@@ -5,6 +5,7 @@ import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { Suite } from '../../harness.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { screenshot, stopNotebook } from '../browser.ts'
+import { CONVERGED_MS } from '../cluster.ts'
 import { assertFitsPhone, button } from '../course/pages.ts'
 import { untilThere } from '../wait.ts'
 import {
@@ -65,9 +66,10 @@ async function formFromLab(page: Page): Promise<Page> {
   await page.getByRole('menuitem', { name: 'Run', exact: true }).click()
   await page.getByRole('menuitem', { name: 'Run as a job' }).waitFor()
   await page.keyboard.press('Escape')
-  const opened = page.context().waitForEvent('page')
+  const opened = page.context().waitForEvent('page', { timeout: CONVERGED_MS })
   await page.locator('.jp-NotebookPanel-toolbar').getByText('Run as a job').click()
   const form = await opened
+  form.setDefaultTimeout(CONVERGED_MS)
   await form.waitForURL(/cluster\/run/)
   return form
 }
