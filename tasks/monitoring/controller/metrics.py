@@ -81,9 +81,7 @@ def of_queue() -> list[str]:
     lines = []
     if shutil.which("squeue"):
         with suppress(Failure):
-            rows = map(str.split, run("squeue", "-ahro", "%t %P", timeout=10).splitlines())
-            # That partition's jobs only book the share of notebooks in pods.
-            states = Counter(row[0] for row in rows if row[1:] != ["notebooks"])
+            states = Counter(run("squeue", "-ahro", "%t", timeout=10).split())
             lines += [sample("jobs_running", states["R"]), sample("jobs_waiting", states["PD"])]
     return lines
 
