@@ -23,4 +23,4 @@ commands:
 
 built_in:
   order: 1
-  provides: {accounts: {}}
+  provides: {accounts: {ssh_passwords: users_ssh_password_groups}}

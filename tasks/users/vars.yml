@@ -7,6 +7,7 @@ users_settings:
   is_by_hand: "{{ users_by_hand }}"
   has_shared_homes: "{{ 'shared' in cluster_os_roles | default([]) and role_settings.shared_homes }}"
   start_sshd: "{{ role_settings.users_start_sshd }}"
+  ssh_password_groups: "{{ role_settings.users_ssh_password_groups }}"
   ssh_between_nodes: "{{ not users_by_hand and role_settings.users_ssh_between_nodes }}"
   login_memory: "{{ role_settings.users_login_memory | default('50%' if role_settings.user_limits else 'unlimited') }}"
   login_processes: "{{ role_settings.users_login_processes | default(4096 if role_settings.user_limits else 'unlimited') }}"

@@ -28,6 +28,7 @@ import {
   sealValue,
   setAside,
   statementCommand,
+  withKeyOf,
   withSetting,
 } from '../../../agent/src/cli/service-api.ts'
 import { ask } from './client.ts'
@@ -61,7 +62,7 @@ async function change(
 ): Promise<void> {
   const view = await activeConfig(flags, context)
   const before = view.documents.at(-1)?.text ?? ''
-  const document = withSetting(edit(before), ['roles', ROLE, 'state'], 'on')
+  const document = withSetting(withKeyOf(before, edit(before)), ['roles', ROLE, 'state'], 'on')
   await refuseLosses(document, view, flags, context)
   const quiet = { ...context, write: () => undefined }
   await applyDocument({ document, name: ROLE }, view, { ...flags, wait: false }, quiet)

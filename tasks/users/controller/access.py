@@ -28,10 +28,16 @@ def sshd_settings(users: list[User], settings: Settings) -> str:
     if names:
         files = f".ssh/authorized_keys {KEYS}/%u /etc/ssh/cluster-os-own-keys/%u"
         lines += [f"Match User {','.join(names)}", f"  AuthorizedKeysFile {files}"]
+    if typing := [user["name"] for user in users if types_password(user, settings)]:
+        lines += [f"Match User {','.join(typing)}", "  PasswordAuthentication yes"]
     if users and settings["ssh_between_nodes"]:
         everyone = ",".join(user["name"] for user in users)
         lines += [f"Match User {everyone}", "  HostbasedAuthentication yes"]
     return "".join(f"{line}\n" for line in lines)
+
+
+def types_password(user: User, settings: Settings) -> bool:
+    return any(each["name"] in settings.get("ssh_password_groups", []) for each in user["groups"])
 
 
 def uses_ssh(user: User) -> bool:
@@ -53,7 +59,8 @@ def ssh(users: list[User], settings: Settings) -> Changes:
     text = sshd_settings(users, settings)
     if not has_text(SSHD, text) or RELOAD_DUE.exists():
         yield Change("configure sshd for the users", partial(configure_sshd, text))
-    if not (settings["start_sshd"] and any(map(uses_ssh, users))):
+    is_used = any(uses_ssh(user) or types_password(user, settings) for user in users)
+    if not (settings["start_sshd"] and is_used):
         return
     if not any(UNITS.glob("*.wants/ssh.service")):
         # Offline, or it would reload systemd.

@@ -6,6 +6,11 @@ argument_specs:
         description: Starts the machine's own sshd once a user has an SSH key or an invitation.
         type: bool
         default: true
+      users_ssh_password_groups:
+        description: Members of these groups may log in by SSH with their password, also where sshd otherwise takes only keys.
+        type: list
+        elements: str
+        default: []
       users_ssh_between_nodes:
         description: Users log in from node to node without a key or password.
         type: bool

@@ -48,7 +48,7 @@ const OPERATING = {
   operator: [
     ...SIGNING,
     ...ROOT_KEY,
-    ...saying([EXPIRES], { '--expires': 'add, renew: validity of the key (365d)' }),
+    ...saying([EXPIRES], { '--expires': 'add, renew, store: validity of the key (365d)' }),
     ['-o, --out <folder>', 'add: write the folder of the new operator there'],
     SOCKET,
     TAKING,

@@ -9,14 +9,19 @@ import {
 } from '../../cluster/agent/control/add-statement.ts'
 import type { Status } from '../../cluster/agent/control/server.ts'
 import { type AskFlags, askIfThere, askOnce } from '../../cluster/client/control-client.ts'
+import { storedDocuments } from '../../cluster/config/history.ts'
+import { storedKeyIn } from '../../cluster/config/stored-key.ts'
 import { openKey } from '../../cluster/identity/encrypted-key.ts'
 import { type Cluster, isName, rootOf } from '../../cluster/identity/files/cluster-file.ts'
+import { isNodeFolder, refreshNodeFolder } from '../../cluster/identity/files/node-folder.ts'
+import { Store } from '../../cluster/identity/files/node-store.ts'
 import {
   OperatorFolder,
   putPrivate,
   readKeyFile,
 } from '../../cluster/identity/files/operator-store.ts'
 import type { SigningKey } from '../../cluster/identity/issue.ts'
+import { readSettings } from '../../cluster/node/settings.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import type { RevocationStatement, Statement } from '../../cluster/protocol/statement.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -24,7 +29,7 @@ import type { Flags } from '../../engine/api/run-flags.ts'
 import { escapeLine, escapeText } from '../../engine/output/escape.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
-import { entryAt } from '../../shared/sys/durable-write.ts'
+import { entryAt, ownUid } from '../../shared/sys/durable-write.ts'
 import { homeFolder } from '../../shared/sys/env.ts'
 import { fileKind, listFolder } from '../../shared/sys/files.ts'
 import { parseDuration } from '../../shared/text/duration.ts'
@@ -54,8 +59,35 @@ export function clustersFolder({ environment }: CommandContext): string {
 /** Where a cluster's folder remembers how members are reached. */
 export const contactsFile = (folder: string): string => join(folder, 'contacts.json')
 
+/** By the secrets of the running command. */
+const refreshed = new WeakSet<CommandContext['secrets']>()
+
+/** Root on a member gets the operator key that the cluster keeps, unless it has named a folder. */
+function takeStoredKey(context: CommandContext): void {
+  if (ownUid() !== 0 || context.environment('CLUSTER_OS_HOME') || refreshed.has(context.secrets))
+    return
+  refreshed.add(context.secrets)
+  try {
+    const { identity, state } = readSettings()
+    const store = new Store(identity)
+    const membership = store.membership()
+    if (membership === undefined) return
+    const text = storedDocuments(state, nodeIdOf(membership.clusterId)).at(-1)?.text ?? ''
+    const key = storedKeyIn(text, membership.discoverySecret)
+    const statements = key === undefined ? [] : store.statements()
+    refreshNodeFolder(clustersFolder(context), { membership, statements, key })
+  } catch (error) {
+    // A broken node must still run `report` and `status --via`.
+    if (!(error instanceof ClusterError)) throw error
+    context.writeError(
+      `warning: the nodes' operator key is not read: ${escapeLine(error.message)}\n`,
+    )
+  }
+}
+
 /** The clusters that this user has keys of. */
 export function clusterNames(context: CommandContext): string[] {
+  takeStoredKey(context)
   const home = clustersFolder(context)
   const isThere = (name: string) => entryAt(join(home, name, 'cluster.yml')) !== undefined
   return listFolder(home).filter((name) => isName(name) && isThere(name))
@@ -73,8 +105,8 @@ export function operatorFolder(
   if (names.length === 0) {
     throw new ClusterError('ADMISSION', `there is no cluster in ${home}`, {
       hint:
-        'this needs an operator key: run it on the machine that has one, or copy the folder of an ' +
-        'operator there; to create a new cluster: cluster-os cluster init',
+        'this needs an operator key: run it on the machine that has one, or with sudo on a node ' +
+        'after operator store; to create a new cluster: cluster-os cluster init',
     })
   }
   const what = wanted === undefined ? 'are several clusters' : `is no cluster ${wanted}`
@@ -121,7 +153,28 @@ export async function rootHand(
   const secret = await openWithPassword('root key', flags.passwordFile, context, (password) =>
     openKey(text, file, 'root', password),
   )
+  if (isNodeFolder(folder.path)) {
+    noteRootKey(file, cluster, {}, context)
+    context.write(`Afterwards, remove the root key from this node: shred -u ${escapeLine(file)}\n`)
+  }
   return { clusterId: cluster.clusterId, secret }
+}
+
+/** Has `status` warn of it where this machine is a member, for as long as it lies there. */
+export function noteRootKey(
+  file: string,
+  { clusterId }: Cluster,
+  { identity }: { readonly identity?: string },
+  context: CommandContext,
+): void {
+  try {
+    const store = new Store(identity ?? readSettings().identity)
+    const own = store.membership()?.clusterId
+    if (own !== undefined && Buffer.compare(own, clusterId) === 0) store.addRootKeyPlace(file)
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    context.write('If this machine is a member, move the new key off the cluster.\n')
+  }
 }
 
 /**
@@ -174,7 +227,7 @@ export async function handOut(
 /** The same with one that is written already. */
 export async function printHandOut(
   file: string,
-  { bytes }: Statement,
+  statement: Statement,
   flags: OperatingFlags,
   context: CommandContext,
 ): Promise<void> {
@@ -193,6 +246,15 @@ export async function printHandOut(
       'Not active yet. Copy it to a member and run there: cluster-os statement add FILE\n',
     )
   }
+  return submit(statement, flags, context)
+}
+
+/** Gives a statement to the agent, which gossips it. */
+export async function submit(
+  { bytes }: Statement,
+  flags: OperatingFlags,
+  context: CommandContext,
+): Promise<void> {
   const request = { ask: 'add', statements: [Buffer.from(bytes).toString('base64')] } as const
   const { taken } = await askOnce<{ taken: readonly string[] }>(request, flags, context)
   const [said = 'the agent gave no answer for it'] = taken

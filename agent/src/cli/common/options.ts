@@ -33,7 +33,7 @@ export const CONFIG_ACTIONS = [
 ] as const
 export const USER_ACTIONS = ['add', 'import', 'invite', 'remove', 'purge', 'list'] as const
 export const ARTIFACT_ACTIONS = ['add', 'list'] as const
-export const OPERATOR_ACTIONS = ['add', 'list', 'renew', 'revoke'] as const
+export const OPERATOR_ACTIONS = ['add', 'list', 'renew', 'revoke', 'store', 'withdraw'] as const
 export const BUNDLE_ACTIONS = ['build', 'sign', 'push', 'list'] as const
 export const SEED_ACTIONS = ['create', 'list', 'revoke'] as const
 

@@ -18,7 +18,7 @@ import { OVERTAKEN } from '../../cluster/config/majority.ts'
 import { abridged } from '../../cluster/config/sealed.ts'
 import { readSigned, signedText } from '../../cluster/config/signed-file.ts'
 import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
-import { makeConfig } from '../../cluster/identity/issue.ts'
+import { makeConfig, type SigningKey } from '../../cluster/identity/issue.ts'
 import { suite } from '../../cluster/protocol/crypto/suite.ts'
 import { VARINT_MAX } from '../../cluster/protocol/encoding/bytes.ts'
 import type { ConfigStatement } from '../../cluster/protocol/statement.ts'
@@ -125,6 +125,8 @@ export interface NewDocument {
   readonly name: string
   /** Where an operator has signed it elsewhere. */
   readonly signed?: ConfigStatement | undefined
+  /** Signs it in place of the folder's operator key. */
+  readonly hand?: SigningKey
   /** The caller has shown the change in its own way. */
   readonly hidesDifference?: boolean
   /** Runs before the cluster gets it, and stops that by throwing. */
@@ -135,7 +137,7 @@ export interface NewDocument {
 
 /** Signs the document if it is unsigned, and submits it to the agent. Returns the exit code. */
 export async function applyDocument(
-  { document, name, signed, hidesDifference, onSigned, onTaken }: NewDocument,
+  { document, name, signed, hand, hidesDifference, onSigned, onTaken }: NewDocument,
   view: ConfigView,
   flags: ConfigFlags,
   context: CommandContext,
@@ -151,7 +153,7 @@ export async function applyDocument(
     return finish(inForce.version)
   }
   if (hidesDifference !== true) context.write(differenceTo(inForce, document, name, context))
-  const config = signed ?? (await sign(document, versionAfter(view), flags, context))
+  const config = signed ?? (await sign(document, versionAfter(view), flags, context, hand))
   onSigned?.()
   await handIn(config, document, view, flags, context)
   context.write(`version ${config.body.version} is propagating to all members\n`)
@@ -173,9 +175,10 @@ export async function sign(
   version: number,
   flags: ConfigFlags,
   context: CommandContext,
+  given?: SigningKey,
 ): Promise<ConfigStatement> {
   const folder = operatorFolder(flags, context)
-  const hand = await operatorHand(folder, folder.cluster(), flags, context)
+  const hand = given ?? (await operatorHand(folder, folder.cluster(), flags, context))
   const bytes = Buffer.from(document)
   const digest = Buffer.from(suite.digest(bytes)).toString('hex')
   return makeConfig(hand, { version, date: nowS(), document: digest, bytes: bytes.length })

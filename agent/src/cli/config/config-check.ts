@@ -15,6 +15,7 @@ import {
 } from '../../cluster/config/document.ts'
 import { withEntries } from '../../cluster/config/edit.ts'
 import { migrated } from '../../cluster/config/migration.ts'
+import { STORED_KEY, withKeyOf } from '../../cluster/config/stored-key.ts'
 import { gidOf } from '../../cluster/config/users.ts'
 import type { Peers } from '../../cluster/gate/client.ts'
 import type { NodeId } from '../../cluster/protocol/encoding/node-id.ts'
@@ -40,6 +41,7 @@ export async function refuseLosses(
   refuseUserChanges(wanted, active)
   refuseGidChanges(wanted, active)
   refuseDisplaced(wanted, view)
+  if (wanted.operatorKey !== active.operatorKey) throw keyChange()
   const before = runBy(active)
   const isNew = ({ bundle, isOff }: DesiredRole): boolean =>
     bundle !== undefined && !isOff && !before.includes(bundle)
@@ -62,6 +64,11 @@ export async function refuseLosses(
     peers.close()
   }
 }
+
+export const keyChange = (): ClusterError =>
+  new ClusterError('DESIRED', `${STORED_KEY} must stay as it is in the active configuration`, {
+    hint: 'cluster-os operator store replaces it, and operator withdraw removes it',
+  })
 
 /** Files belong to a uid, so a user keeps it. */
 function refuseUserChanges(wanted: Desired, active: Desired): void {
@@ -103,12 +110,13 @@ function servicesToName(wanted: Desired, { documents, services = [] }: ConfigVie
 
 /**
  * Adds an entry for each default service, if the document's own roles would switch one off, and
- * the settings without which stored data would be stranded.
+ * the settings without which stored data would be stranded. The nodes' operator key stays.
  */
 export function withServicesNamed(document: string, view: ConfigView): string {
   const names = servicesToName(parseDesired(document, 'the document'), view)
   const named = withEntries(document, 'roles', new Map(names.map((name) => [name, '{}'])))
-  return migrated(named, view.services ?? [], view.documents.at(-1)?.text ?? '')
+  const active = view.documents.at(-1)?.text ?? ''
+  return withKeyOf(active, migrated(named, view.services ?? [], active))
 }
 
 /** Only a document that is already signed can fail this. */

@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { parseDesired } from '../../cluster/config/document.ts'
 import { withoutKey, withValue } from '../../cluster/config/edit.ts'
+import { STORED_KEY } from '../../cluster/config/stored-key.ts'
 import { putPrivate } from '../../cluster/identity/files/operator-store.ts'
 import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
@@ -26,7 +27,7 @@ import {
   checkDocument,
   type NewDocument,
 } from './config-apply.ts'
-import { refuseLosses, withServicesNamed } from './config-check.ts'
+import { keyChange, refuseLosses, withServicesNamed } from './config-check.ts'
 import { Uids } from './uids.ts'
 import { confirmRemovals, warnOfWipe } from './wipe.ts'
 
@@ -41,6 +42,7 @@ export async function setConfig(
 ): Promise<number> {
   waitLimitMs({ ...flags, wait: flags.wait !== false })
   const view = await activeConfig(flags, context)
+  if (key === STORED_KEY) throw keyChange()
   const path = key.split('.')
   const document = withSetting(view.documents.at(-1)?.text ?? '', path, value)
   const role = path[0] === 'roles' ? path[1] : undefined

@@ -43,6 +43,7 @@ import {
   CLOCK_SLACK_S,
   clustersFolder,
   expiryOf,
+  noteRootKey,
   nowS,
   type OperatingFlags,
   operatorFolder,
@@ -335,23 +336,6 @@ async function rotateRoot(flags: ClusterFlags, context: CommandContext): Promise
   context.write(`the root key of ${cluster.name} is now ${escapeLine(file)}\n`)
   await printHandOut(folder.rotationFile(number), rotation, flags, context)
   noteRootKey(file, cluster, flags, context)
-}
-
-/** Has `status` warn of it where this machine is a member, for as long as it lies there. */
-function noteRootKey(
-  file: string,
-  { clusterId }: Cluster,
-  { identity }: ClusterFlags,
-  context: CommandContext,
-): void {
-  try {
-    const store = new Store(identity ?? readSettings().identity)
-    const own = store.membership()?.clusterId
-    if (own !== undefined && Buffer.compare(own, clusterId) === 0) store.addRootKeyPlace(file)
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error
-    context.write('If this machine is a member, move the new key off the cluster.\n')
-  }
 }
 
 /** One that stands there is the only key of a cluster perhaps, so not even --force replaces it. */

@@ -32,6 +32,7 @@ import { newPasswordOf } from '../common/password-prompt.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { newSecret } from './cluster.ts'
 import { revocationDate } from './revocation-date.ts'
+import { storeKey, withdrawKey } from './store-key.ts'
 
 export interface OperatorFlags extends OperatingFlags {
   readonly out?: string
@@ -40,10 +41,10 @@ export interface OperatorFlags extends OperatingFlags {
 
 const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   out: ['add'],
-  expires: ['add', 'renew'],
-  newPasswordFile: ['add'],
+  expires: ['add', 'renew', 'store'],
+  newPasswordFile: ['add', 'store'],
   takeAdmitted: ['revoke'],
-  rootKey: ['add', 'renew', 'revoke'],
+  rootKey: ['add', 'renew', 'revoke', 'store', 'withdraw'],
   force: ['add', 'revoke'],
 }
 
@@ -60,6 +61,8 @@ export async function operatorCommand(
   if (act === 'add') await add(name, folder, flags, context)
   else if (act === 'revoke') await revoke(name, folder, flags, context)
   else if (act === 'renew') await renew(name, folder, flags, context)
+  else if (act === 'store') await storeKey(folder, flags, context)
+  else if (act === 'withdraw') await withdrawKey(folder, flags, context)
   else list(folder, context)
   return 0
 }

@@ -2,6 +2,7 @@
 
 import { utcText } from '../../cluster/identity/dates.ts'
 import { type Cluster, isName } from '../../cluster/identity/files/cluster-file.ts'
+import { isNodeFolder } from '../../cluster/identity/files/node-folder.ts'
 import {
   type OperatorFolder,
   putPrivate,
@@ -14,6 +15,7 @@ import {
   MAX_EXPECT,
   MAX_HINTS,
   MAX_SSH_KEYS,
+  parseSeed,
   seedText,
   type Wifi,
 } from '../../cluster/identity/files/seed-file.ts'
@@ -38,6 +40,7 @@ import {
   operatorHand,
   placeOf,
   stateOf,
+  submit,
 } from '../common/operator-keys.ts'
 import { SEED_ACTIONS } from '../common/options.ts'
 import { secretLine } from '../common/password-prompt.ts'
@@ -126,7 +129,10 @@ async function create(
   const terms = seedTerms(flags, cluster)
   refuseOverwrite([file], flags.force === true)
   const hand = await operatorHand(folder, cluster, flags, context)
-  putPrivate(file, Buffer.from(issueSeed(name, terms, folder, hand)))
+  const text = issueSeed(name, terms, folder, hand)
+  // The other nodes must be able to revoke it if this one is lost.
+  if (isNodeFolder(folder.path)) await submit(parseSeed(text, file).delegation, flags, context)
+  putPrivate(file, Buffer.from(text))
   context.write(
     `seed ${name}: ${escapeLine(file)}, valid until ${utcText(terms.bounds.notAfter)}\n` +
       'Any machine with this file can join: protect it like a password. Copy it to\n' +

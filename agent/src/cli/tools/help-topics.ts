@@ -132,6 +132,8 @@ export const ACTIONS: Readonly<Record<string, Readonly<Record<string, string>>>>
     list: 'list the operators',
     renew: 'extend the validity of this operator key, with the root key',
     'revoke NAME': 'revoke an operator key',
+    store: 'put a new operator key on all nodes, so that SSH is enough; with the root key',
+    withdraw: 'revoke and remove the key on the nodes, with the root key',
   },
   statement: { 'add FILE...': 'submit statements that were signed without a contact' },
   role: {

@@ -46,6 +46,8 @@ export interface Desired {
   /** Of groups of users, by name. Any other group's follows from its name. */
   readonly gids?: Readonly<Record<string, number>>
   readonly removedUsers?: RemovedUsers
+  /** Sealed: stored-key.ts. */
+  readonly operatorKey?: string
 }
 
 /** Stored documents with more roles than this rely on it: see `withServices`. */
@@ -75,16 +77,21 @@ export function parseDesired(text: string, file: string): Desired {
   if (second !== undefined) throw bad(second.at, 'the configuration must be one YAML document')
   const definitions = entriesOf(root, 'the document').find(({ key }) => key.text === 'groups')
   const groups = definitions === undefined ? {} : readGroups(definitions.value, 'groups')
-  const said = readKeys(root, 'the document', {
+  const { operator_key: operatorKey, ...said } = readKeys(root, 'the document', {
     roles: (node) => readRoles(node, groups),
     vars: readVars,
     groups: () => groups,
     users: readUsers,
     gids: readGids,
+    operator_key: readSealed,
   })
   const roles = new Map([...builtIn, ...(said.roles ?? [])])
   const removedUsers = readRemoved(text)
-  return { ...said, roles, vars: said.vars ?? {}, ...(removedUsers.size > 0 && { removedUsers }) }
+  const optional = {
+    ...(removedUsers.size > 0 && { removedUsers }),
+    ...(operatorKey && { operatorKey }),
+  }
+  return { ...said, roles, vars: said.vars ?? {}, ...optional }
 }
 
 /**

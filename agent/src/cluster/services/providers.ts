@@ -3,8 +3,8 @@
 import { SERVICE_FACTS } from './builtin-roles.ts'
 
 interface Duties {
-  /** It creates the accounts of `cluster-os user`. */
-  readonly accounts: object
+  /** It creates the accounts of `cluster-os user`. The setting lists groups that need no SSH key. */
+  readonly accounts: { readonly ssh_passwords: string }
   /** Its command is `upgrade --system`. */
   readonly updates: object
   /** It keeps earlier versions of the homes, and this command takes the purged ones out. */
