@@ -7,7 +7,7 @@ BASE ?= debian13
 image: setup
 	@$(RUNTIME) images/build.ts '$(BASE)' '$(PIN)' '$(KUBERNETES)'
 
-# release: build packages, image, installer, bill of materials and checksums, in dist/release; BASE=, PIN=, KUBERNETES=, KEY=a GnuPG key that signs
+# release: build packages, image, ready stick, bill of materials and checksums, in dist/release; BASE=, PIN=, KUBERNETES=, KEY=a GnuPG key that signs
 release: setup
 	@$(RUNTIME) images/release.ts '$(BASE)' '$(PIN)' '$(KEY)' '$(KUBERNETES)'
 

@@ -63,6 +63,9 @@
       copy: {src: "rootfs/{{ item.key }}/", dest: "/{{ item.key }}/", owner: root, group: root, mode: "{{ item.value }}"}
       loop: "{{ {'etc': '0644', 'usr': '0755'} | dict2items }}"
 
+    - name: Install the script with which a machine asks a member for a seed
+      copy: {src: installer/network, dest: /usr/lib/cluster-os-image/network, mode: '0644'}
+
     - name: Create the folders
       file: {path: "{{ item }}", state: directory, mode: '0755'}
       loop: [/etc/wpa_supplicant, /etc/issue.d]

@@ -11,6 +11,7 @@ import { distributionNamed, packedNames, putBeside } from './beside.ts'
 import { baseNamed, ensureNodeImage } from './image.ts'
 import { readManifest } from './manifest.ts'
 import { archiveLicences } from './packed-licences.ts'
+import { readyStickName, writeReadyStick } from './ready-stick.ts'
 import { billOfMaterials } from './sbom.ts'
 
 const LICENCES = './usr/share/doc/cluster-os/third-party-licences.txt'
@@ -47,6 +48,8 @@ await main(async () => {
     copyFileSync(file, join(part, basename(file)))
   }
   for (const name of packedNames(image)) copyFileSync(join(files.folder, name), join(part, name))
+  say('writing the ready stick')
+  await writeReadyStick(files, join(part, readyStickName(files)))
   const texts = await $`dpkg-deb --fsys-tarfile ${deb} | tar -xO ${LICENCES}`
   writeFileSync(join(part, basename(LICENCES)), texts.stdout)
   say('collecting the licences of the packed environments')

@@ -91,6 +91,12 @@ export const IMAGE_ONLY = {
     files: words(`etc/sysctl.d/20-cluster-os-console.conf
       etc/systemd/system/cluster-os-console.service usr/lib/cluster-os-image/console`),
   },
+  welcome: {
+    reason: 'a container has no keyboard and writes no stick; lab/vm/ready.test.ts runs the menu',
+    packages: words('console-setup kbd mtools'),
+    files: words(`usr/lib/systemd/system-generators/cluster-os-welcome
+      usr/lib/cluster-os-image/welcome usr/lib/cluster-os-image/join`),
+  },
   firstBoot: {
     reason: 'the lab gives a node its name, keys and packed files; lab/image.test.ts runs these',
     files: words(`etc/systemd/system/cluster-os-first-boot.service

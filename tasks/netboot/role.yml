@@ -2,16 +2,16 @@ name: netboot
 version: 1.0.0
 receipts: true
 opt_in: true
-lan_ports: [67/udp, 69/udp, 4011/udp, 651/tcp]
+lan_ports: [67/udp, 69/udp, 4011/udp, 651/tcp, 651/udp]
 
 commands:
   netboot:
-    about: "Install machines over the network: start, list, accept, stop"
+    about: "Add machines from the ready stick or the network: start, list, accept, stop"
     bundled: operator
     usage: "[action] [...what]"
     actions:
-      start IMAGE: serve the installer from one node
-      list: list the machines that have booted it
+      start [IMAGE]: let machines ask one node to join; with an image, it also boots them
+      list: list the machines that have asked
       accept FINGERPRINT...: let these machines install and join
       stop: stop serving now
     options:

@@ -5,7 +5,12 @@ import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { packedFor } from '../../agent/src/cli/image/sources.ts'
-import { chosen, hintsFor, type Machine } from '../../tasks/netboot/commands/machines.ts'
+import {
+  chosen,
+  hintsFor,
+  type Machine,
+  ofThisKind,
+} from '../../tasks/netboot/commands/machines.ts'
 import { fingerprintOf, seal } from '../../tasks/netboot/commands/seal.ts'
 import type { Server } from '../../tasks/netboot/commands/server.ts'
 import { start } from '../../tasks/netboot/commands/start.ts'
@@ -53,6 +58,18 @@ const machine = (disks: string | string[], state = 'waiting'): Machine => {
     disks: [disks].flat(),
   }
 }
+
+test('a PC from the ready stick needs no disk, and joins only a cluster of its kind', () => {
+  const all = [machine('system: live'), machine('system: installed')]
+  assert.deepEqual(chosen(all, [], [], false), all)
+  let said = ''
+  assert.deepEqual(
+    ofThisKind(all, [], false, (text) => (said += text)),
+    [all[1]],
+  )
+  assert.match(said, /^not accepted: \S+ is live, and this cluster takes only installed PCs\n$/)
+  assert.throws(() => ofThisKind(all, ['named'], true, assert.fail), /takes only live PCs/)
+})
 
 test('a machine without a blank disk is accepted only with its serial number, or by force', () => {
   const blank = machine('/dev/sda: blank (1 MiB, x, serial A)')

@@ -32,7 +32,7 @@ import {
   withSetting,
 } from '../../../agent/src/cli/service-api.ts'
 import { ask } from './client.ts'
-import { carriedOver, liveClusters } from './from-live.ts'
+import { carriedOver, origins } from './other-cluster.ts'
 import { readRecovery, readTarget, recoveryText, type Target, type TargetFlags } from './target.ts'
 
 export interface SetupFlags extends ConfigFlags, TargetFlags {
@@ -186,7 +186,7 @@ export async function recover(
 ): Promise<number> {
   const folder = operatorFolder(flags, context)
   const own = folder.cluster()
-  const known = new Map([...liveClusters(context), own].map((it) => [nodeIdOf(it.clusterId), it]))
+  const known = new Map([...origins(own, context), own].map((it) => [nodeIdOf(it.clusterId), it]))
   const { cluster, target: saved } = readRecovery(file, ...known.keys())
   const origin = known.get(cluster) ?? own
   const target =

@@ -35,7 +35,7 @@ export async function list(server: Server): Promise<void> {
   const machines = await machinesOf(server)
   if (flags.json === true)
     return context.write(`${escapeJson(JSON.stringify(machines, null, 2))}\n`)
-  if (machines.length === 0) return context.write('no machine has booted the installer yet\n')
+  if (machines.length === 0) return context.write('no machine has asked to join yet\n')
   const rows = machines.flatMap(({ fingerprint, state, address, mac, model, disks }) => [
     [fingerprint, state, address, mac, model],
     ...disks.map((disk) => ['', '', '', '', `  ${disk}`]),
@@ -59,8 +59,32 @@ const hasSerial = (disk: string, serial: string): boolean =>
   !disk.endsWith('serial unknown)') &&
   disk.toUpperCase().endsWith(`SERIAL ${serial.toUpperCase()})`)
 
+/** A PC from the ready stick runs its system already, and names that in place of its disks. */
+const systemOf = ({ disks }: Machine): string | undefined =>
+  /^system: (live|installed)$/.exec(disks[0] ?? '')?.[1]
+
+/** A borrowed PC must not get a permanent cluster's secrets, and a live cluster has no disks. */
+export function ofThisKind(
+  machines: readonly Machine[],
+  words: readonly string[],
+  isForLive: boolean,
+  write: (text: string) => void,
+): Machine[] {
+  const [kind, other] = isForLive ? ['live', 'installed'] : ['installed', 'live']
+  const strays = machines.filter((machine) => systemOf(machine) === other)
+  for (const { fingerprint } of strays) {
+    const message = `${fingerprint} is ${other}, and this cluster takes only ${kind} PCs`
+    const hint = 'start it from the stick again, with the other entry of its menu'
+    if (words.length > 0) throw new ClusterError('USAGE', message, { hint })
+    write(`not accepted: ${message}\n`)
+  }
+  return machines.filter((machine) => !strays.includes(machine))
+}
+
 /** Why images/installer/choose-disk would ask at the console; undefined if it would not. */
-function question({ disks }: Machine, serials: readonly string[]): string | undefined {
+function question(machine: Machine, serials: readonly string[]): string | undefined {
+  if (systemOf(machine) !== undefined) return undefined
+  const { disks } = machine
   const usable = disks.filter((disk) => /^\S+: (?:blank|has data|installed|removable) /.test(disk))
   const named = usable.filter((disk) => serials.some((serial) => hasSerial(disk, serial)))
   if (disks.some((disk) => /^\S+: installed /.test(disk) && !named.includes(disk))) {
@@ -119,7 +143,8 @@ export async function accept(words: readonly string[], server: Server): Promise<
   const all = await machinesOf(server)
   const isForLive = isLive(folder.cluster().services)
   // A live machine needs no disk.
-  const machines = chosen(all, words, serials, isForLive || flags.force === true)
+  const candidates = chosen(all, words, serials, isForLive || flags.force === true)
+  const machines = ofThisKind(candidates, words, isForLive, context.write)
   // A machine that boots by cable needs no wifi password.
   const asked = {
     ...flags,
@@ -131,7 +156,7 @@ export async function accept(words: readonly string[], server: Server): Promise<
   }
   const terms = seedTerms(asked, folder.cluster())
   for (const each of words.length === 0 ? all : []) {
-    if (each.state !== 'waiting' || machines.includes(each)) continue
+    if (each.state !== 'waiting' || candidates.includes(each)) continue
     context.write(`${each.fingerprint}: not accepted, as it ${question(each, serials)}\n`)
   }
   if (machines.length === 0) {
@@ -150,6 +175,7 @@ export async function accept(words: readonly string[], server: Server): Promise<
       question(machine, serials) === undefined
         ? 'it installs, restarts and joins'
         : 'choose the disk at its console'
-    context.write(`${fingerprint}: accepted; ${isForLive ? 'it starts from memory' : next}\n`)
+    const booted = isForLive ? 'it starts from memory' : next
+    context.write(`${fingerprint}: accepted; ${systemOf(machine) ? 'it joins' : booted}\n`)
   }
 }

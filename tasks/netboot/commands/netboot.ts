@@ -29,11 +29,11 @@ export async function command(
   context: CommandContext,
 ): Promise<number> {
   const isWellFormed = {
-    start: words.length === 1,
+    start: words.length <= 1,
     accept: words.length > 0 !== (flags.all === true),
   }[action ?? '']
   if (!(isWellFormed ?? words.length === 0)) {
-    const takes = { start: 'one image', accept: 'fingerprints, or --all' }[action ?? '']
+    const takes = { start: 'at most one image', accept: 'fingerprints, or --all' }[action ?? '']
     throw new ClusterError('USAGE', `netboot ${action} takes ${takes ?? 'no more words'}`, {
       hint: 'see: cluster-os netboot --help',
     })
@@ -48,7 +48,7 @@ export async function command(
   const hand = await operatorHand(folder, folder.cluster(), flags, context)
   await withMemberShell(node, { secret: hand.secret, flags }, context, (shell) => {
     const server = { node, shell, folder, hand, flags, context }
-    if (action === 'start') return start(words[0] ?? '', server)
+    if (action === 'start') return start(words[0], server)
     if (action === 'accept') return accept(words, server)
     return action === 'list' ? list(server) : stop(server)
   })

@@ -26,6 +26,8 @@ const MAX_SECONDS = 86_400
 const refusal = (message: string, hint: string): ClusterError =>
   new ClusterError('USAGE', message, { hint })
 
+const say = ({ write }: Server['context'], line: string): void => write(`${escapeLine(line)}\n`)
+
 /** What the node has to get, by its name there, and which of these files SHA256SUMS lists. */
 interface Served {
   readonly files: ReadonlyMap<string, string>
@@ -37,7 +39,7 @@ async function installerFiles(image: string, { folder, flags, context }: Server)
   for (const file of [image, loaders]) checkSource(file)
   const { services = [] } = folder.cluster()
   const { own, packed, notes } = await packedFor(image, services, [flags.env ?? []].flat())
-  for (const note of notes) context.write(`${escapeLine(note)}\n`)
+  for (const note of notes) say(context, note)
   const files = new Map([
     ['netboot.tar', loaders],
     ['node.img.zst', image],
@@ -59,17 +61,8 @@ async function liveFiles(image: string, { shell, flags }: Server): Promise<Serve
   return { files: new Map([['netboot.tar', loaders]]), listed: [loaders] }
 }
 
-export async function start(given: string, server: Server): Promise<void> {
-  const { node, shell, folder, flags, context } = server
-  const say = (line: string): void => context.write(`${escapeLine(line)}\n`)
-  const time = flags.for ?? '2h'
-  const seconds = parseDuration(time) ?? 0
-  if (seconds < 1 || seconds > MAX_SECONDS) {
-    throw refusal(`--for ${time} is not a time of up to 24h`, 'for example: --for 90m')
-  }
-  const address = flags.address ?? /^([\d.]+):/.exec(node.addresses[0] ?? '')?.[1]
-  if (address === undefined)
-    throw refusal('that node has no IPv4 address', 'name another: --node NAME')
+async function copyImage(given: string, address: string, server: Server): Promise<void> {
+  const { shell, folder, context } = server
   const image = resolve(given)
   if (!image.endsWith('.img.zst'))
     throw refusal(`${image} is not a node image`, 'its name ends in .img.zst')
@@ -77,7 +70,7 @@ export async function start(given: string, server: Server): Promise<void> {
   const { files, listed } = await (isForLive ? liveFiles : installerFiles)(image, server)
   await call(server, 'check', address)
   await refuseInterrupting(server)
-  say('verifying the image')
+  say(context, 'verifying the image')
   const wanted = [...files].map(([name, file]) => {
     const sha256 = listed.includes(file) ? verify(file) : new LargeFile(file).digest('sha256')
     return [name, { sha256, bytes: fileBytes(file) }] as const
@@ -89,17 +82,37 @@ export async function start(given: string, server: Server): Promise<void> {
   const lacking = await missing()
   for (const [name, file] of [...files].filter(([each]) => lacking.includes(each))) {
     context.signal.throwIfAborted()
-    say(`copying ${basename(file)} (${sizeText(fileBytes(file))})`)
+    say(context, `copying ${basename(file)} (${sizeText(fileBytes(file))})`)
     await shell.upload(file, `${FILES}/${name}`)
   }
   if (lacking.length > 0 && (await missing()).length > 0) {
     throw new ClusterError('HOST_STATE', 'a file has arrived damaged', { hint: 'run this again' })
   }
+}
+
+/** Without an image, only PCs that have started from the ready stick can ask. */
+export async function start(given: string | undefined, server: Server): Promise<void> {
+  const { node, folder, flags, context } = server
+  const time = flags.for ?? '2h'
+  const seconds = parseDuration(time) ?? 0
+  if (seconds < 1 || seconds > MAX_SECONDS) {
+    throw refusal(`--for ${time} is not a time of up to 24h`, 'for example: --for 90m')
+  }
+  const address = flags.address ?? /^([\d.]+):/.exec(node.addresses[0] ?? '')?.[1]
+  if (address === undefined)
+    throw refusal('that node has no IPv4 address', 'name another: --node NAME')
+  if (given !== undefined) await copyImage(given, address, server)
+  else if (flags.env !== undefined)
+    throw refusal('--env needs an image', 'name it, or leave --env out')
   // A machine may have been accepted during the copy.
   await refuseInterrupting(server)
-  await call(server, 'start', address, String(seconds))
+  await call(server, 'start', address, String(seconds), ...(given === undefined ? ['sticks'] : []))
   const there = flags.node === undefined ? '' : ` --node ${memberName(node)}`
-  const what = isForLive ? 'the live system' : 'the installer'
-  say(`${memberName(node)} serves ${what} at ${address} for ${time}`)
-  say(`boot the machines from the network, and then: cluster-os netboot list${there}`)
+  const system = isLive(folder.cluster().services) ? 'the live system' : 'the installer'
+  const [what, how] =
+    given === undefined
+      ? ['takes new PCs', 'start them from the stick, choose "Join"']
+      : [`serves ${system}`, 'boot the machines from the network']
+  say(context, `${memberName(node)} ${what} at ${address} for ${time}`)
+  say(context, `${how}, and then: cluster-os netboot list${there}`)
 }

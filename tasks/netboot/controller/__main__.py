@@ -6,7 +6,7 @@ import sys
 
 from cluster_os.system import Failure
 
-from . import files, machines, serve
+from . import files, finding, machines, serve
 
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
 try:
@@ -17,10 +17,12 @@ try:
             serve.interface_of(address)
         case ["busy"]:
             print(json.dumps(machines.Room(serve.RUN).busy()))
-        case ["start", address, seconds]:
-            serve.start(address, int(seconds))
-        case ["serve", address, seconds]:
-            serve.serve(address, int(seconds))
+        case ["start", address, seconds, *mode]:
+            serve.start(address, int(seconds), mode)
+        case ["serve", address, seconds, *mode]:
+            serve.serve(address, int(seconds), has_image=mode != ["sticks"])
+        case ["find"]:
+            print("\n".join(finding.find(finding.broadcast_addresses(), serve.PORT)))
         case ["stop"]:
             serve.stop()
         case ["list"]:
@@ -28,6 +30,6 @@ try:
         case ["accept", fingerprint, sealed]:
             machines.Room(serve.running_folder()).accept(fingerprint, sealed)
         case _:
-            sys.exit("usage: run missing|check|busy|start|serve|stop|list|accept")
+            sys.exit("usage: run missing|check|busy|start|serve|find|stop|list|accept")
 except (Failure, OSError) as failure:
     sys.exit(str(failure))

@@ -3,6 +3,7 @@
 import json
 import os
 import pwd
+import socket
 import subprocess
 import threading
 import time
@@ -12,7 +13,7 @@ from pathlib import Path
 
 from cluster_os.system import Failure, read_text, run, write_file
 
-from . import files
+from . import files, finding
 from .machines import Room
 from .web import Web
 
@@ -60,16 +61,25 @@ def dnsmasq_options(name: str, own: IPv4Interface) -> list[str]:
     ]
 
 
-def serve(address: str, seconds: int) -> None:
+def start_dnsmasq(address: str) -> subprocess.Popen[bytes]:
+    files.write_boot_folder(RUN / "boot", f"{address}:{PORT}")
+    dnsmasq = subprocess.Popen(["dnsmasq", *dnsmasq_options(*interface_of(address))])
+    with suppress(subprocess.TimeoutExpired):
+        raise Failure(f"dnsmasq has ended with {dnsmasq.wait(2)}")
+    return dnsmasq
+
+
+def serve(address: str, seconds: int, has_image: bool) -> None:
+    """Without an image, it takes only machines that have started from the ready stick."""
     end = time.monotonic() + seconds
     room, user = Room(RUN), pwd.getpwnam("nobody")
     for folder in (room.machines, room.ignored, room.sealed):
         folder.mkdir()
-    files.write_boot_folder(RUN / "boot", f"{address}:{PORT}")
     web = Web((address, PORT), room, files.FILES)
-    dnsmasq = subprocess.Popen(["dnsmasq", *dnsmasq_options(*interface_of(address))])
-    with suppress(subprocess.TimeoutExpired):
-        raise Failure(f"dnsmasq has ended with {dnsmasq.wait(2)}")
+    # Only a socket without an address gets broadcasts.
+    listener = socket.socket(type=socket.SOCK_DGRAM)
+    listener.bind(("", PORT))
+    dnsmasq = start_dnsmasq(address) if has_image else None
     for folder in (room.machines, room.ignored):
         os.chown(folder, user.pw_uid, user.pw_gid)
     write_file(STARTED, address)
@@ -77,9 +87,13 @@ def serve(address: str, seconds: int) -> None:
     os.setgid(user.pw_gid)
     os.setuid(user.pw_uid)
     threading.Thread(target=web.serve_forever, daemon=True).start()
-    with suppress(subprocess.TimeoutExpired):
-        raise Failure(f"dnsmasq has ended with {dnsmasq.wait(end - time.monotonic())}")
-    dnsmasq.terminate()
+    threading.Thread(target=finding.answer, args=(listener, address), daemon=True).start()
+    if dnsmasq is None:
+        time.sleep(seconds)
+    else:
+        with suppress(subprocess.TimeoutExpired):
+            raise Failure(f"dnsmasq has ended with {dnsmasq.wait(end - time.monotonic())}")
+        dnsmasq.terminate()
     while room.busy():
         time.sleep(5)
 
@@ -105,7 +119,7 @@ def stop() -> None:
         run("systemctl", "stop", UNIT)
 
 
-def start(address: str, seconds: int) -> None:
+def start(address: str, seconds: int, mode: list[str]) -> None:
     """The inhibitor keeps the node from going to sleep."""
     interface_of(address)
     stop()
@@ -114,7 +128,7 @@ def start(address: str, seconds: int) -> None:
     run(
         *("systemd-run", "--collect", f"--unit={UNIT}", *(f"--property={e}" for e in properties)),
         *("systemd-inhibit", "--what=shutdown", "--who=netboot", "--why=It serves the installer"),
-        *(program, "serve", address, str(seconds)),
+        *(str(program), "serve", address, str(seconds), *mode),
     )
     while not STARTED.exists():
         if not is_running():

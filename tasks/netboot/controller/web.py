@@ -44,7 +44,7 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path == "/v1/files/":
             return self.answer(200, self.server.index)
-        if (path := self.server.files.get(self.path)) is None:
+        if (path := self.server.files.get(self.path)) is None or not path.exists():
             return self.answer(404, "")
         self.begin(200, path.stat().st_size)
         with path.open("rb") as file, suppress(OSError):

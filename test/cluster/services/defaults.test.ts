@@ -17,7 +17,7 @@ import {
   withDistributionRecorded,
 } from '../../../agent/src/cluster/services/first-choices.ts'
 import { portPolicy } from '../../../agent/src/cluster/services/mesh/ports.ts'
-import { carriedOver } from '../../../tasks/backup/commands/from-live.ts'
+import { carriedOver } from '../../../tasks/backup/commands/other-cluster.ts'
 import { ROOT } from '../../../tooling/paths.ts'
 import { suite } from '../../harness.ts'
 

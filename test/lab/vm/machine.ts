@@ -1,18 +1,16 @@
 // A QEMU guest with its serial console. It has no network unless the test gives it a tap.
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { accelerator, processor } from '../../../images/packer.ts'
-import { CACHE } from '../../../tooling/step.ts'
-import { setStallLimit, until } from '../wait.ts'
+import { setStallLimit } from '../wait.ts'
+import { Screen } from './screen.ts'
 
 /** Only ends a test that hangs: without KVM on a busy machine, a boot takes many minutes. */
 export const VM_LIMIT_MS = 2_400_000
 setStallLimit(VM_LIMIT_MS)
-/** The consoles stay there after a test. */
-const LOGS = join(CACHE, 'consoles')
 const OVMF = '/usr/share/OVMF'
 
 export const VM_TOOLS = {
@@ -40,8 +38,8 @@ const drive = (id: string, file: string, more = ''): string[] => {
 
 /** The options of devices. A stick boots first. */
 export const device = {
-  stick: (file: string): string[] => [
-    ...drive('stick', file, ',snapshot=on'),
+  stick: (file: string, mode: 'snapshot' | 'readonly' = 'snapshot'): string[] => [
+    ...drive('stick', file, `,${mode}=on`),
     '-device',
     'qemu-xhci',
     '-device',
@@ -109,13 +107,10 @@ export async function stopMachines(): Promise<void> {
   for (const machine of running) await machine.stop()
 }
 
-export class Machine {
+export class Machine extends Screen {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #monitor: string
   readonly #ended: Promise<unknown>
-  #console = ''
-  /** How far `expect` has read. */
-  #read = 0
 
   /** Machines with the same `board` share their UEFI variables. */
   constructor(
@@ -125,9 +120,7 @@ export class Machine {
     devices: readonly string[][],
     board = name,
   ) {
-    const log = join(LOGS, `${name}.log`)
-    mkdirSync(LOGS, { recursive: true })
-    writeFileSync(log, '')
+    super(name)
     this.#monitor = join(folder, `${name}.monitor`)
     const isArm = firmware === 'arm64'
     this.#child = spawn(isArm ? 'qemu-system-aarch64' : 'qemu-system-x86_64', [
@@ -150,27 +143,9 @@ export class Machine {
       ...firmwareOptions(firmware, join(folder, `${board}.vars`)),
       ...devices.flat(),
     ])
-    for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream.on('data', (chunk: Buffer) => {
-        this.#console += chunk.toString('latin1')
-        appendFileSync(log, chunk)
-      })
-    }
+    this.show(this.#child)
     running.add(this)
     this.#ended = once(this.#child, 'close').then(() => running.delete(this))
-  }
-
-  /** Waits for a match in the output that follows the last one. Returns the text up to its end. */
-  async expect(pattern: RegExp): Promise<string> {
-    const find = (): RegExpExecArray | null => pattern.exec(this.#console.slice(this.#read))
-    const end = async (): Promise<string> => this.#console.slice(-2000)
-    const isOver = async (): Promise<boolean> => find() !== null || !running.has(this)
-    await until(`the console shows ${pattern}`, isOver, end)
-    const found = find()
-    if (found === null) throw new Error(`QEMU has ended before ${pattern}: ${await end()}`)
-    const from = this.#read
-    this.#read += found.index + found[0].length
-    return this.#console.slice(from, this.#read)
   }
 
   type(line: string): void {

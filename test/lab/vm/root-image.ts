@@ -25,8 +25,12 @@ export function pathIn(folder: string, path: string): string {
 /** The files that the installer adds. */
 export function addInstalled(folder: string, seed: string): void {
   writeFileSync(pathIn(folder, 'etc/cluster-os/seed.yml'), seed, { mode: 0o600 })
+  addPacked(folder, parseSeed(seed, 'the seed').services ?? [])
+}
+
+export function addPacked(folder: string, services: readonly string[]): void {
   const index = readIndex(IMAGE.image) ?? assert.fail('the image has no packed files')
-  const { files } = choosePacked(IMAGE.image, index, parseSeed(seed, 'the seed').services ?? [])
+  const { files } = choosePacked(IMAGE.image, index, services)
   for (const file of files) {
     copyFileSync(file, pathIn(folder, `var/lib/cluster-os-image/packed/${basename(file)}`))
   }

@@ -118,6 +118,12 @@ export function operatorFolder(
 /** By the secrets of the running command, so that it asks for the password once. */
 const opened = new WeakMap<CommandContext['secrets'], SigningKey & { readonly file: string }>()
 
+export const passwordFileOf = (
+  flags: Pick<OperatingFlags, 'passwordFile'>,
+  { environment }: CommandContext,
+): string | undefined =>
+  flags.passwordFile ?? (environment('CLUSTER_OS_PASSWORD_FILE') || undefined)
+
 /** Opens the operator's key. Problems with its file are reported before the password prompt. */
 export async function operatorHand(
   folder: OperatorFolder,
@@ -128,8 +134,7 @@ export async function operatorHand(
   const file = folder.operatorKeyFile
   const before = opened.get(context.secrets)
   if (before?.file === file) return before
-  const passwordFile =
-    flags.passwordFile ?? (context.environment('CLUSTER_OS_PASSWORD_FILE') || undefined)
+  const passwordFile = passwordFileOf(flags, context)
   const text = readKeyFile(file, 'operator', cluster.operator.body.operatorKey)
   const secret = await openWithPassword('operator key', passwordFile, context, (password) =>
     openKey(text, file, 'operator', password),

@@ -17,6 +17,7 @@ import type { StoredDocument } from '../../cluster/config/history.ts'
 import { OVERTAKEN } from '../../cluster/config/majority.ts'
 import { abridged } from '../../cluster/config/sealed.ts'
 import { readSigned, signedText } from '../../cluster/config/signed-file.ts'
+import { refuseLockout } from '../../cluster/config/stored-key.ts'
 import { putPrivate, refuseOverwrite } from '../../cluster/identity/files/operator-store.ts'
 import { makeConfig, type SigningKey } from '../../cluster/identity/issue.ts'
 import { suite } from '../../cluster/protocol/crypto/suite.ts'
@@ -152,6 +153,7 @@ export async function applyDocument(
     context.write(`this is already active, as version ${inForce.version}\n`)
     return finish(inForce.version)
   }
+  refuseLockout(inForce?.text ?? '', document)
   if (hidesDifference !== true) context.write(differenceTo(inForce, document, name, context))
   const config = signed ?? (await sign(document, versionAfter(view), flags, context, hand))
   onSigned?.()

@@ -15,12 +15,15 @@ const PROBLEMS_SHOWN = 2
 /** Of a console's 80, after the service's name. */
 const TEXT_COLUMNS = 64
 
+export const ownAddresses = () =>
+  interfaceAddresses().filter(
+    ({ interfaceName, host }) => isOurs(interfaceName) && !isLinkLocal(host),
+  )
+
 export async function bannerCommand(flags: DoctorFlags, context: CommandContext): Promise<number> {
   const status = await askIfThere<Status>({ ask: 'status' }, flags, context)
   const problems = (await diagnoses(flags, context)).filter(({ isNote }) => isNote !== true)
-  const addresses = interfaceAddresses()
-    .filter(({ interfaceName, host }) => isOurs(interfaceName) && !isLinkLocal(host))
-    .map(({ interfaceName, host }) => `${host} (${interfaceName})`)
+  const addresses = ownAddresses().map(({ interfaceName, host }) => `${host} (${interfaceName})`)
   const rows = [
     ['name', machineName()],
     ['addresses', addresses.join(', ') || 'none: no DHCP answer by cable or wifi'],

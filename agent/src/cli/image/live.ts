@@ -73,29 +73,47 @@ function termsOf(file: string, { operator }: Seed): string[] {
 const line = (name: string, file: string): string =>
   `file ${name} ${Math.floor(fileBytes(file) / 2 ** 20) + 1}`
 
-/** It carries no files of services that are off, as all of them stay in memory. */
-export function liveStick(stick: Stick, seed: Seed, config: string | undefined): Stick {
-  const { root, starter } = liveFilesOf(stick.image)
-  for (const file of [root, starter]) checkSource(file)
-  const parts = readIndex(stick.image)?.parts ?? []
-  const serviceOf = (name: string): string | undefined =>
-    parts.find(({ files }) => files.includes(name))?.service
-  const isOn = (service: string | undefined): boolean =>
-    service === undefined || seed.services?.includes(service) === true
-  const packed = new Map([...stick.packed].filter(([name]) => isOn(serviceOf(name))))
+type Carried = Pick<Stick, 'image' | 'artifacts' | 'packed'>
+
+/** Without the files of services that are off, as all of them stay in memory. */
+function packedInMemory({ image, packed }: Carried, services: readonly string[]) {
+  const parts = readIndex(image)?.parts ?? []
+  return [...packed]
+    .map(([name, file]) => ({
+      name,
+      file,
+      service: parts.find(({ files }) => files.includes(name))?.service,
+    }))
+    .filter(({ service }) => service === undefined || services.includes(service))
+}
+
+/** The file live.txt. `terms`: its lines for the time zone and the end. */
+export function liveText(
+  stick: Carried,
+  services: readonly string[],
+  terms: readonly string[],
+): string {
   const lines = [
     'format 1',
     `made ${nowS()}`,
-    ...(config === undefined ? [] : termsOf(config, seed)),
+    ...terms,
     ...stick.artifacts.map((file) => line(`artifacts/${basename(file)}`, file)),
-    ...[...packed].map(
-      ([name, file]) =>
-        line(`packed/${name}`, file) + (serviceOf(name) === providerOf('pods').role ? ' pods' : ''),
+    ...packedInMemory(stick, services).map(
+      ({ name, file, service }) =>
+        line(`packed/${name}`, file) + (service === providerOf('pods').role ? ' pods' : ''),
     ),
   ]
+  return lines.map((each) => `${each}\r\n`).join('')
+}
+
+export function liveStick(stick: Stick, seed: Seed, config: string | undefined): Stick {
+  const { root, starter } = liveFilesOf(stick.image)
+  for (const file of [root, starter]) checkSource(file)
+  const { services = [] } = seed
+  const packed = new Map(packedInMemory(stick, services).map(({ name, file }) => [name, file]))
   const texts = {
     'seed.yml': stick.texts['seed.yml'] ?? '',
-    'live.txt': lines.map((each) => `${each}\r\n`).join(''),
+    'live.txt': liveText(stick, services, config === undefined ? [] : termsOf(config, seed)),
     ...(config !== undefined && { 'cluster.yml': readText(config) }),
   }
   return { ...stick, isLive: true, installer: starter, image: root, packed, texts }

@@ -9,6 +9,8 @@ export interface Stick {
   readonly installer: string
   readonly image: string
   readonly isLive?: boolean
+  /** The live system, on a stick that has the node image too. */
+  readonly root?: string
   readonly artifacts: readonly string[]
   /** The files of the folder `packed`, by their names there. */
   readonly packed: ReadonlyMap<string, string>
@@ -30,8 +32,8 @@ const SECOND_ENTRY_OFFSET = 462
 
 const mebibytes = (bytes: number): number => Math.ceil(bytes / MIB)
 
-export function stickBytes({ installer, image, artifacts, packed }: Stick): number {
-  const all = [installer, image, ...artifacts, ...packed.values()]
+export function stickBytes({ installer, image, root, artifacts, packed }: Stick): number {
+  const all = [installer, image, ...(root ? [root] : []), ...artifacts, ...packed.values()]
   const files = all.reduce((sum, file) => sum + fileBytes(file), 0)
   return mebibytes(files * 1.01 + SPARE_BYTES) * MIB
 }
@@ -69,6 +71,7 @@ export async function writeStick(
   }
   await runTool(['mmd', ...volume, '::artifacts', '::packed'])
   await copy(stick.image, stick.isLive ? 'root.squashfs' : 'node.img.zst')
+  if (stick.root !== undefined) await copy(stick.root, 'root.squashfs')
   for (const file of stick.artifacts) await copy(file, `artifacts/${basename(file)}`)
   for (const [name, file] of stick.packed) await copy(file, `packed/${name}`)
   await withPrivateFolder(async (folder) => {

@@ -20,6 +20,10 @@ interface KnownSecret {
   readonly command: string
 }
 
+const STORED_KEY: KnownSecret = {
+  about: 'the operator key on the nodes, which only its password protects; choose another',
+  command: 'cluster-os operator store --root-key FILE',
+}
 const FETCH_LIMIT_MS = 5000
 const HEAD = 'If a revoked node is in other hands, replace these secrets, in this order:'
 const TAIL = [
@@ -42,6 +46,7 @@ export async function printKnownSecrets(
   const services = await servicesOf(desired, flags, context)
   const roles = [...desired.roles.values()].toSorted((a, b) => a.name.localeCompare(b.name))
   const secrets = [
+    ...(desired.operatorKey === undefined ? [] : [STORED_KEY]),
     ...validSeeds(flags, context),
     ...roles.flatMap((role) => declared(role, services.get(role.name))),
     ...roles.flatMap((role) => undeclared(role, services.get(role.name))),

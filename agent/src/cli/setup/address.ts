@@ -2,7 +2,7 @@
 import { providerOf } from '../../cluster/services/providers.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import { KEYS_CREATED, type Target } from './keys.ts'
-import type { Step } from './steps.ts'
+import { configStep, type Step } from './steps.ts'
 
 const { role: ROLE, name: NAME, ip: IP, command: COMMAND } = providerOf('address')
 const NOTHING = 'nothing'
@@ -50,11 +50,8 @@ export function addressSteps(target: Target, via: readonly string[], dialog: Dia
   const local = `${target.name}.local`
   const isNamed = isNew(target, dialog) && target.name !== 'cluster' && DNS_NAME.test(local)
   const { ip, name = isNamed ? local : undefined } = parseSiteAnswer(address)
-  const set = (setting: string, value: string, title: string): Step => ({
-    title,
-    id: `${setting} ${value}`,
-    argv: ['cluster-os', 'config', 'set', `vars.${setting}`, value, ...via],
-  })
+  const set = (setting: string, value: string, title: string): Step =>
+    configStep(`vars.${setting}`, value, title, via)
   return [
     ...(ip ? [set(IP, ip, 'take the spare address')] : []),
     ...(name ? [set(NAME, name, 'give the cluster its name in the network')] : []),

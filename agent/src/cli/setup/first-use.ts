@@ -1,4 +1,5 @@
 // What a cluster with nodes gets: its name, a time zone, a user, an environment and test jobs.
+import { ADMINS } from '../../cluster/config/stored-key.ts'
 import { UIDS } from '../../cluster/config/users.ts'
 import { isSshKey } from '../../cluster/identity/files/seed-file.ts'
 import { FIRST_ENVIRONMENT_ENTRY } from '../../cluster/services/first-choices.ts'
@@ -12,7 +13,7 @@ import { keysIn } from '../users/key-file.ts'
 import { addressSteps, askAddress, showAddressSteps } from './address.ts'
 import { type Dialog, refuse } from './dialog.ts'
 import { KEYS_CREATED, type Target } from './keys.ts'
-import type { Step } from './steps.ts'
+import { configStep, type Step } from './steps.ts'
 
 /** `accounts`: names that the machines already use. */
 export async function askFirstUse(
@@ -21,17 +22,21 @@ export async function askFirstUse(
   dialog: Dialog,
 ): Promise<void> {
   const isNew = target.clusterId === undefined
+  const isHere = dialog.flags.here === true
   const user = await dialog.answer('user', {
-    text: 'Login name of the first user, or none',
+    text: `Login name of the first user, ${isHere ? 'who operates the cluster' : 'or none'}`,
     proposal: isNew ? undefined : 'none',
     check: (name) => {
       checkEntry({ name, uid: UIDS.first })
+      if (isHere && name === 'none') refuse('nobody could log in', 'choose a name')
       if (name !== 'root' && !accounts.includes(name)) return name
       return refuse(`a machine has a local account or group ${name}`, 'choose another name')
     },
   })
-  const isForRoot = dialog.state.answers.method !== 'ssh'
-  if (isForRoot || user !== 'none') await askSshKey(isForRoot, dialog)
+  const isForRoot = !isHere && dialog.state.answers.method !== 'ssh'
+  // Nobody types a key at a PC's keyboard.
+  const hasKey = isHere ? dialog.flags.sshKey !== undefined : isForRoot || user !== 'none'
+  if (hasKey) await askSshKey(isForRoot, dialog)
   const { role } = providerOf('timezone')
   if (target.services.includes(role)) await askZone(isNew, dialog)
   else if ((dialog.flags.timezone ?? 'keep') !== 'keep') {
@@ -70,14 +75,16 @@ function askZone(isNew: boolean, dialog: Dialog): Promise<string> {
   })
 }
 
-/** `host`: the member that the commands work through. */
-export function firstUseSteps(target: Target, host: string, dialog: Dialog): Step[] {
+/**
+ * `host`: the member that the commands work through. On this machine, which has just started its
+ * services, they only sign their changes.
+ */
+export function firstUseSteps(target: Target, host: string | undefined, dialog: Dialog): Step[] {
   const { user = 'none', timezone = 'keep', method } = dialog.state.answers
-  const via = ['--via', host, ...target.words]
+  const via = [...(host === undefined ? ['--no-wait'] : ['--via', host]), ...target.words]
   const set = (key: 'timezone' | 'title', value: string, title: string): Step => {
     const { role, setting } = providerOf(key)
-    const words = ['config', 'set', `roles.${role}.vars.${setting}`, value, ...via]
-    return { title, id: `${key} ${value}`, argv: ['cluster-os', ...words] }
+    return configStep(`roles.${role}.vars.${setting}`, value, title, via)
   }
   const isOwn = target.clusterId === undefined || dialog.state.done.includes(KEYS_CREATED)
   const hasPages = isOwn && target.services.includes(providerOf('title').role)
@@ -91,25 +98,29 @@ export function firstUseSteps(target: Target, host: string, dialog: Dialog): Ste
     argv: ['cluster-os', command, 'add', name, '--wait', ...via],
   }
   const as = user === 'none' ? [] : ['--user', user]
-  return [
+  const settings = [
     ...(hasPages
       ? [set('title', JSON.stringify(target.name), 'name the cluster on its web pages')]
       : []),
     ...(timezone === 'keep' ? [] : [set('timezone', timezone, 'set the time zone')]),
     ...addressSteps(target, via, dialog),
-    ...(user === 'none' ? [] : [userStep(user, via, dialog)]),
+  ]
+  if (host === undefined) return [...settings, userStep(user, ['--groups', ADMINS], dialog)]
+  return [
+    ...settings,
+    ...(user === 'none' ? [] : [userStep(user, ['--wait', ...via], dialog)]),
     ...(lacksEnvironment && dialog.flags.science !== false ? [environment] : []),
     { title: 'run test jobs', argv: ['cluster-os', 'selftest', '--wait', ...as, ...via] },
     ...showAddressSteps(via, dialog),
   ]
 }
 
-function userStep(user: string, via: readonly string[], dialog: Dialog): Step {
+function userStep(user: string, more: readonly string[], dialog: Dialog): Step {
   const { logins, prepare } = loginsOf(user, dialog)
   return {
     title: `add the user ${user}`,
     id: `user ${user} ${dialog.state.answers.sshKey ?? 'none'}`,
-    argv: ['cluster-os', 'user', 'add', user, ...logins, '--wait', ...via],
+    argv: ['cluster-os', 'user', 'add', user, ...logins, ...more],
     prepare,
   }
 }

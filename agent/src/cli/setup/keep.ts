@@ -38,7 +38,11 @@ export async function askKeep(dialog: Dialog): Promise<string> {
   )
   const keep = await dialog.answer('keep', {
     text: `Where to keep the work, or ${NOTHING} to lose it`,
-    check: checkKeep,
+    check: (answer) => {
+      const place = checkKeep(answer)
+      if (place !== USB || dialog.flags.here !== true || fileKind(MOUNT)) return place
+      return refuse(`this PC has no disk with the label ${LABEL}`, 'plug it in, and answer again')
+    },
   })
   const server = serverOf(keep)
   if (server) {
@@ -78,13 +82,22 @@ export async function keepSteps(
       return login
     },
   })
+  const name = keep === USB ? await hostnameOf(host, dialog) : ''
+  return { host, steps: [keepStep(target, name, ['--via', host], dialog)] }
+}
+
+/** `node`: the name of the PC with the disk. */
+export function keepStep(
+  target: Target,
+  node: string,
+  via: readonly string[],
+  dialog: Dialog,
+): Step {
+  const { keep = NOTHING, keepWith = '' } = dialog.state.answers
   const server = serverOf(keep)
-  const place = server
-    ? [keep, server.flag, dialog.state.answers.keepWith ?? '']
-    : [`${await hostnameOf(host, dialog)}:${MOUNT}/${target.name}`]
-  const step: Step = {
+  const place = server ? [keep, server.flag, keepWith] : [`${node}:${MOUNT}/${target.name}`]
+  return {
     title: 'make the first backup',
-    argv: ['cluster-os', 'backup', 'setup', ...place, '--via', host, ...target.words],
+    argv: ['cluster-os', 'backup', 'setup', ...place, ...via, ...target.words],
   }
-  return { host, steps: [step] }
 }

@@ -3,7 +3,12 @@ import { isName } from '../../cluster/identity/files/cluster-file.ts'
 import { nodeIdOf } from '../../cluster/protocol/encoding/node-id.ts'
 import { DISTRIBUTION, firstDistribution } from '../../cluster/services/first-choices.ts'
 import { providerOf } from '../../cluster/services/providers.ts'
-import { clusterNames, operatorFolder, operatorHand } from '../common/operator-keys.ts'
+import {
+  clusterNames,
+  operatorFolder,
+  operatorHand,
+  passwordFileOf,
+} from '../common/operator-keys.ts'
 import { newPasswordOf } from '../common/password-prompt.ts'
 import { choicesOf, distributionOf } from '../operator/cluster.ts'
 import { type Dialog, refuse } from './dialog.ts'
@@ -58,7 +63,7 @@ export async function askTarget(dialog: Dialog): Promise<Target> {
 export async function keySteps(target: Target, dialog: Dialog): Promise<Step[]> {
   const { flags, context, state } = dialog
   const { name, distribution } = target
-  const file = flags.passwordFile ?? (context.environment('CLUSTER_OS_PASSWORD_FILE') || undefined)
+  const file = passwordFileOf(flags, context)
   const open = (given: typeof flags, by: typeof context): Promise<unknown> => {
     const folder = operatorFolder({ cluster: name }, context)
     return operatorHand(folder, folder.cluster(), given, by)
@@ -78,7 +83,7 @@ export async function keySteps(target: Target, dialog: Dialog): Promise<Step[]> 
     argv: ['cluster-os', 'cluster', 'init', '--name', name, ...choices],
     id: KEYS_CREATED,
     isAtomic: true,
-    advice: /\nTo add nodes:[^]*/,
+    advice: flags.here === true ? /^operator key:[^]*/m : /\nTo add nodes:[^]*/,
     prepare: async () => {
       const ask = (): Promise<string> =>
         newPasswordOf(`keys of ${name}`, file, '--password-file', context)

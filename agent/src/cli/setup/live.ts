@@ -19,6 +19,13 @@ export function checkMethod(method: string, { clusterId, services }: Target): st
   return method
 }
 
+export const askUntil = (dialog: Dialog): Promise<string> =>
+  dialog.answer('until', {
+    text: 'Time at which all PCs restart, such as 18:00, or none',
+    proposal: 'none',
+    check: checkedUntil,
+  })
+
 export async function byLiveStick(
   target: Target,
   folder: string,
@@ -32,11 +39,7 @@ export async function byLiveStick(
   await askStick(target, dialog)
   // Each stick starts the cluster from nothing.
   await askFirstUse({ ...target, clusterId: undefined }, [], dialog)
-  const until = await dialog.answer('until', {
-    text: 'Time at which all PCs restart, such as 18:00, or none',
-    proposal: 'none',
-    check: checkedUntil,
-  })
+  const until = await askUntil(dialog)
   await askKeep(dialog)
   state.done.length = state.done[0] === KEYS_CREATED ? 1 : 0
   const { user = 'none', timezone = 'keep' } = state.answers

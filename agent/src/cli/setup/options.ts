@@ -5,6 +5,7 @@ import type { Option } from '../common/option.ts'
 export const SETUP_OPTIONS: readonly Option[] = [
   ['--name <name>', 'the name of the cluster; an existing one gets more machines (cluster)'],
   ['--method <method>', 'ssh for machines that run Debian 13, stick to install them, or live'],
+  ['--here', 'make this machine the first node, and operate the cluster by SSH'],
   ['--hosts <hosts>', 'ssh: the machines, as USER@HOST,USER@HOST:PORT'],
   ['--accept-host-keys', 'trust SSH host keys that are not known yet, without asking'],
   ['--image <file>', 'stick: the node image, or build to make it in a checkout'],
@@ -54,6 +55,7 @@ export type Answers = Partial<Record<Answered, string>>
 
 export interface SetupFlags extends Readonly<Answers> {
   readonly verbosity: number
+  readonly here?: boolean
   readonly acceptHostKeys?: boolean
   /** False with --no-science, which is saved as `leftOut`. */
   readonly science?: boolean

@@ -3,20 +3,19 @@
 import { dirname } from 'node:path'
 import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
-import { formatError } from '../../engine/output/error.ts'
-import { ClusterError } from '../../shared/errors.ts'
 import { withPrivateFolder } from '../../shared/sys/files.ts'
 import { NodePackages } from '../operate/node-package.ts'
 import { parseLogin } from '../remote/logins.ts'
 import { passwordsOf } from '../remote/ssh-contact.ts'
 import { Dialog, flagOf, oneOf, refuse } from './dialog.ts'
 import { askFirstUse, firstUseSteps } from './first-use.ts'
+import { setupHere } from './here.ts'
 import { checkHosts, hostsIn } from './hosts.ts'
 import { askTarget, KEYS_CREATED, keySteps, type Target } from './keys.ts'
 import { byLiveStick, checkMethod, finishLive } from './live.ts'
 import type { SetupFlags } from './options.ts'
 import { SetupState } from './state.ts'
-import { type RunCli, runSteps, type Step } from './steps.ts'
+import { type RunCli, runReported, type Step } from './steps.ts'
 import { askStick, STICK_WRITTEN, stickSteps } from './stick.ts'
 import { checkSpace } from './workstation.ts'
 
@@ -36,6 +35,7 @@ export async function setupCommand(
   context: CommandContext,
   runCli: RunCli,
 ): Promise<number> {
+  if (flags.here === true) return setupHere(flags, context, runCli)
   const saved = new SetupState(flags, context).answers.method
   const dialog = new Dialog(withImplied(flags, saved), context)
   dialog.say(
@@ -52,12 +52,7 @@ export async function setupCommand(
   return withPrivateFolder(async (folder) => {
     const plan = await planOf(target, folder, dialog)
     const steps = [...(await keySteps(target, dialog)), ...plan.steps]
-    const code = await runSteps(steps, dialog, runCli).catch((error: unknown) => {
-      if (context.signal.aborted) return 130
-      if (!(error instanceof ClusterError)) throw error
-      context.writeError(formatError(error, context.paint))
-      return error.exitCode
-    })
+    const code = await runReported(steps, dialog, runCli)
     if (code !== 0) dialog.say('', 'The setup is not finished. To continue: cluster-os setup')
     else if (flags.check === true) dialog.say('', 'No step was run: this was a check.')
     else if (method === 'live') {

@@ -1,6 +1,8 @@
 // Prints and runs the commands of a setup in order, and records those that have finished.
 import type { CommandContext } from '../../engine/api/context.ts'
 import { quoteWords } from '../../engine/connection/quote.ts'
+import { formatError } from '../../engine/output/error.ts'
+import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { ownUid } from '../../shared/sys/durable-write.ts'
 import { ownCommand, runOnTerminal } from '../../shared/sys/process.ts'
@@ -26,12 +28,33 @@ export interface Step {
   readonly after?: () => Promise<unknown>
 }
 
-/** Returns the exit code of the first step that fails. */
-export async function runSteps(
+export const configStep = (
+  key: string,
+  value: string,
+  title: string,
+  more: readonly string[],
+): Step => ({
+  title,
+  id: `${key} ${value}`,
+  argv: ['cluster-os', 'config', 'set', key, value, ...more],
+})
+
+/** Returns the exit code of the first step that fails, and prints its error. */
+export function runReported(
   steps: readonly Step[],
   dialog: Dialog,
   runCli: RunCli,
 ): Promise<number> {
+  const { context } = dialog
+  return runSteps(steps, dialog, runCli).catch((error: unknown) => {
+    if (context.signal.aborted) return 130
+    if (!(error instanceof ClusterError)) throw error
+    context.writeError(formatError(error, context.paint))
+    return error.exitCode
+  })
+}
+
+async function runSteps(steps: readonly Step[], dialog: Dialog, runCli: RunCli): Promise<number> {
   const { state, context, flags } = dialog
   const open = steps.filter(({ id }) => id === undefined || !state.done.includes(id))
   const askers = new Map<Step, CommandContext['askSecret'] | undefined>()

@@ -1,5 +1,6 @@
 // The operator key that the nodes keep, in the configuration's key `operator_key`. Its file is
 // encrypted with its password, and sealed so that a copy of the configuration allows no guesses.
+import { ClusterError } from '../../shared/errors.ts'
 import { isName } from '../identity/files/cluster-file.ts'
 import { suite } from '../protocol/crypto/suite.ts'
 import { isRefused } from '../protocol/encoding/decode-error.ts'
@@ -18,6 +19,8 @@ export interface StoredKey {
 }
 
 export const STORED_KEY = 'operator_key'
+/** Its members can use that key. */
+export const ADMINS = 'sudo'
 
 export const sealedKeyIn = (document: string): string | undefined =>
   document.includes(STORED_KEY) ? parseDesired(document, 'the document').operatorKey : undefined
@@ -32,6 +35,17 @@ export function withSealedKey(document: string, sealed: string | undefined): str
 /** An earlier or hand-written document must not lock the operator out, or bring back an old key. */
 export const withKeyOf = (active: string, document: string): string =>
   withSealedKey(document, sealedKeyIn(active))
+
+/** Throws if the nodes keep the key, and the last user who can reach it would go. */
+export function refuseLockout(active: string, document: string): void {
+  if (sealedKeyIn(document) === undefined) return
+  const hasAdmin = (text: string): boolean =>
+    parseDesired(text, 'the document').users?.some(({ groups }) => groups.includes(ADMINS)) === true
+  if (hasAdmin(document) || !hasAdmin(active)) return
+  throw new ClusterError('DESIRED', `no user would be left in the group ${ADMINS}`, {
+    hint: 'first add another user to it; with a workstation, first run: cluster-os operator withdraw',
+  })
+}
 
 export function sealStoredKey(key: StoredKey, discoverySecret: Uint8Array): string {
   const operator = Buffer.from(key.operator.bytes).toString('base64')

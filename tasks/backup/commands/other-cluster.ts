@@ -1,4 +1,4 @@
-// Recovering the backup of a live cluster, into the next live cluster or into a permanent one.
+// Recovering a backup into a cluster with other keys.
 import {
   type Cluster,
   type CommandContext,
@@ -14,11 +14,11 @@ import {
   withSetting,
 } from '../../../agent/src/cli/service-api.ts'
 
-/** Those that this operator has keys of. */
-export const liveClusters = (context: CommandContext): Cluster[] =>
+/** Those that this operator has keys of. Borrowed PCs get no permanent cluster's files. */
+export const origins = (own: Cluster, context: CommandContext): Cluster[] =>
   clusterNames(context)
     .map((cluster) => operatorFolder({ cluster }, context).cluster())
-    .filter(({ services }) => isLive(services))
+    .filter(({ services }) => isLive(services) || !isLive(own.services))
 
 type Keys = Pick<Cluster, 'discoverySecret' | 'services'>
 

@@ -1,0 +1,129 @@
+// Virtual PCs start from the release's ready stick, which is write-protected, and a keyboard alone
+// makes them a cluster. A container is the operator's laptop.
+import assert from 'node:assert/strict'
+import { writeReadyStick } from '../../../images/ready-stick.ts'
+import { SERVICES_BASE } from '../../../lab/image.ts'
+import { $ } from '../../../tooling/command.ts'
+import { labSuite } from '../../harness.ts'
+import { startNodes } from '../nodes.ts'
+import { until } from '../wait.ts'
+import {
+  answer,
+  answerSetup,
+  askToJoin,
+  choose,
+  Laptop,
+  runFirstCell,
+  typePasswords,
+} from './keyboard.ts'
+import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
+import { Room } from './room.ts'
+import { IMAGE, Workshop } from './workshop.ts'
+
+const test = labSuite('lab/vm/ready', { timeoutMs: 3 * VM_LIMIT_MS })
+
+const PC = ['-m', '8192', '-smp', '2']
+
+let shop: Workshop
+let room: Room
+let laptop: Laptop
+let first: string
+
+async function fromStick(name: string, entry: 'live' | 'install', ...devices: string[][]) {
+  const stick = device.stick(shop.at('stick.img'), 'readonly')
+  const machine = new Machine(`ready-${name}`, shop.folder, 'secure', [PC, stick, ...devices], name)
+  await machine.expect(/Install Cluster-OS on a disk/)
+  if (entry === 'install') await machine.control('sendkey down')
+  await machine.control('sendkey ret')
+  return machine
+}
+
+async function startLive(name: string): Promise<Machine> {
+  const machine = await fromStick(name, 'live', await room.cable())
+  await machine.expect(/You can pull the stick now/)
+  await machine.control('device_del usb-stick')
+  return machine
+}
+
+const fromDisk = (name: string, cable: string[]): Machine =>
+  new Machine(`ready-${name}`, shop.folder, 'secure', [PC, device.nvme(shop.at(name)), cable], name)
+
+async function install(name: string): Promise<void> {
+  await $`truncate --size 32G ${shop.at(name)}`
+  const machine = await fromStick(name, 'install', device.nvme(shop.at(name)))
+  assert.match(await machine.expect(/Type the name of the disk/), /blank[^]*always asks/)
+  machine.type('nvme0n1')
+  assert.match(
+    await machine.expect(/type reboot, to restart\.[^]*type reboot, to restart\./),
+    /is installed/,
+  )
+  await machine.pullStick()
+}
+
+async function found(machine: Machine, isLive: boolean): Promise<void> {
+  await choose(machine, '1')
+  await answerSetup(machine, isLive)
+  await typePasswords(machine)
+  await laptop.node.read('rm -rf ~/room')
+  const { address, shown } = await laptop.takeKeys(machine)
+  assert.match(shown, /hub: https:[^]*room is set up, and ada can log in/)
+  await machine.expect(/login:/)
+  first = address
+}
+
+async function untilBothAreUp(): Promise<void> {
+  const status = laptop.ssh(first, 'sudo cluster-os status --wait && sudo cluster-os status')
+  await until('two nodes are up', async () =>
+    /2 of 2 nodes up/.test((await laptop.try(status)).output),
+  )
+}
+
+async function join(machine: Machine): Promise<void> {
+  await laptop.operate(first, 'netboot start')
+  await laptop.operate(first, `netboot accept ${await askToJoin(machine)}`)
+  await answer(machine, /Enter shows the state of this PC: /, '')
+  await untilBothAreUp()
+}
+
+test.before(async () => {
+  shop = await Workshop.open('all')
+  await writeReadyStick(IMAGE, shop.at('stick.img'))
+  room = await Room.around(await startNodes(1, { base: SERVICES_BASE, isOffline: true }), shop)
+  laptop = new Laptop(room.member)
+})
+
+test.after(async () => {
+  await shop.close()
+  await room.close()
+})
+
+test('a stick that is pulled too early restarts the PC', async () => {
+  const machine = await fromStick('pulled', 'live')
+  await machine.expect(/Copying \d+ MiB of the system/)
+  await machine.pullStick()
+  await machine.expect(/was pulled too early[^]*Restarting/)
+})
+
+test('the first PC starts a live cluster', async () => found(await startLive('live-1'), true))
+
+test("the first user runs a notebook's cell from a browser", () => runFirstCell(first))
+
+test('a second PC joins from the same stick', async () => join(await startLive('live-2')))
+
+test('two PCs are installed on blank disks, and are the same cluster after a restart', async () => {
+  await stopMachines()
+  const pcs = [
+    ['disk-1', await room.cable()],
+    ['disk-2', await room.cable()],
+  ] as const
+  for (const [name] of pcs) await install(name)
+  await found(fromDisk(...pcs[0]), false)
+  await join(fromDisk(...pcs[1]))
+  await stopMachines()
+  for (const machine of pcs.map(([name, cable]) => fromDisk(name, cable))) {
+    assert.doesNotMatch(await machine.expect(/login:/), /Layout of the keyboard/)
+  }
+  await untilBothAreUp()
+})
+
+test.run()
