@@ -13,7 +13,7 @@ export { withEntries, withoutKey, withValue } from '../cluster/config/edit.ts'
 export { migrated } from '../cluster/config/migration.ts'
 export { openValue, sealValue } from '../cluster/config/sealed.ts'
 export { signedText } from '../cluster/config/signed-file.ts'
-export { withKeyOf } from '../cluster/config/stored-key.ts'
+export { ADMINS, withKeyOf } from '../cluster/config/stored-key.ts'
 export { uidFor } from '../cluster/config/users.ts'
 export type { Cluster } from '../cluster/identity/files/cluster-file.ts'
 export {

@@ -1,16 +1,19 @@
 // Recovering a backup into a cluster with other keys.
 import {
+  ADMINS,
   type Cluster,
   type CommandContext,
   clusterNames,
   type Desired,
   isLive,
   LIVE,
+  lineOf,
   migrated,
   openValue,
   operatorFolder,
   parseDesired,
   sealValue,
+  withEntries,
   withSetting,
 } from '../../../agent/src/cli/service-api.ts'
 
@@ -45,5 +48,20 @@ export function carriedOver(
     const value = openValue(sealed, from.discoverySecret)
     return value === undefined ? sealed : sealValue(value, to.discoverySecret)
   })
-  return { text, leftOut }
+  return { text: withOperatorLogins(text, active), leftOut }
+}
+
+/** Another hash would reset the account, and so end the login in which the recovery runs. */
+function withOperatorLogins(saved: string, active: Desired): string {
+  if (active.operatorKey === undefined) return saved
+  const { users = [] } = parseDesired(saved, 'the saved configuration')
+  const entries = (active.users ?? [])
+    .filter(({ groups }) => groups.includes(ADMINS))
+    .map((own) => {
+      const { password, invitation } = own
+      const former = users.find(({ name }) => name === own.name) ?? own
+      const groups = [...new Set([...former.groups, ...own.groups])]
+      return [own.name, lineOf({ ...former, groups, password, invitation })] as const
+    })
+  return withEntries(saved, 'users', new Map(entries))
 }

@@ -129,4 +129,20 @@ users:
   assert.ok(next.roles.has('motd'))
 })
 
+test('an operator who works on a node keeps the login in which a recovery runs', () => {
+  const [from, to] = [1, 2].map((byte) => ({ discoverySecret: new Uint8Array(32).fill(byte) }))
+  assert.ok(from && to)
+  const [old, own] = [from, to].map(({ discoverySecret }) => sealValue('hash', discoverySecret))
+  const saved = `users:\n  ada: {uid: 20001, groups: [physics], password: "${old}"}\n`
+  const admins = ['ada', 'bob'].map(
+    (name, at) => `  ${name}: {uid: ${20001 + at}, groups: [sudo], password: "${own}"}\n`,
+  )
+  const active = parseDesired(`operator_key: "${own}"\nusers:\n${admins.join('')}`, 'it')
+  const { users = [] } = parseDesired(carriedOver(saved, active, from, to).text, 'it')
+  assert.deepEqual(
+    Object.fromEntries(users.map((each) => [each.name, [each.groups.join(), each.password]])),
+    { ada: ['physics,sudo', own], bob: ['sudo', own] },
+  )
+})
+
 test.run()

@@ -8,6 +8,7 @@ import { readSettings } from '../../cluster/node/settings.ts'
 import { LIVE } from '../../cluster/services/first-choices.ts'
 import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
+import { ClusterError } from '../../shared/errors.ts'
 import { pause, systemClock } from '../../shared/sys/clock.ts'
 import { ownUid } from '../../shared/sys/durable-write.ts'
 import { fileKind, readText } from '../../shared/sys/files.ts'
@@ -186,7 +187,12 @@ async function finish(
   const { role, command } = providerOf('address')
   const { services = [] } = new Store(readSettings().identity).membership() ?? {}
   dialog.say('')
-  if (services.includes(role)) await run([command])
+  try {
+    if (services.includes(role)) await run([command])
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    dialog.say(`The address is not known yet: ${error.message}`)
+  }
   dialog.say(
     '',
     tested === 0
