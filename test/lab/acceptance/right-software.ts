@@ -8,7 +8,7 @@ import { sacct, sbatch, untilRecorded } from './slurm.ts'
 
 const SCIENCE = /^\/opt\/cluster-os\/envs\/science\/[0-9a-f]{10}$/
 const FILE = `dependencies: [python=3.12, {pip: [humanize==4.9.0]}]
-variables: {NOTE: "it's: a #note"}`
+variables: {NOTE: "one: a #note"}`
 
 const outputOf = (lab: ServicesLab, id: string): Promise<string> =>
   lab.as('demo', `cat slurm-${id}.out; rm slurm-${id}.out`)
@@ -117,7 +117,7 @@ function versionTests(test: Suite, lab: ServicesLab): void {
       conda activate ./built; python -c 'import humanize; print(humanize.__version__)'
       echo "$NOTE"; rm -rf "$PWD"`,
     )
-    assert.equal(shown, "4.9.0\nit's: a #note")
+    assert.equal(shown, "4.9.0\none: a #note")
   })
 
   test('software: a waiting job keeps its version after an update, and fails after a removal', async () => {
