@@ -110,7 +110,7 @@ export function causeTests(test: Suite, lab: ServicesLab): void {
 
       const cancelled = await sbatch(lab, 'demo', FOR_EVER, '--hold')
       await lab.node.read(`scancel ${cancelled}`)
-      expected.set(cancelled, /cancelled by the operator or the cluster while it waited/)
+      expected.set(cancelled, /It was cancelled.* while it waited/)
 
       const lost = await sbatch(lab, 'demo', FOR_EVER, '--no-requeue')
       const again = await sbatch(lab, 'demo', FOR_EVER)
