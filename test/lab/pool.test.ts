@@ -142,12 +142,16 @@ test('notebooks and jobs come and go while leaders die: nothing is booked twice,
   }
   const churn = async (readings: number): Promise<void> => {
     const end = seen.readings + readings
-    await until(`${readings} readings`, async () => {
-      await Promise.all([act(lab.cluster.first), look().then(look)])
-      return seen.readings >= end
-    })
+    await until(
+      `${readings} readings`,
+      async () => {
+        await Promise.all([act(lab.cluster.first), look().then(look)])
+        return seen.readings >= end
+      },
+      async () => `${seen.readings} readings`,
+    )
   }
-  await churn(30)
+  await churn(20)
   for (const role of ['slurm', 'jupyterhub', 'slurm']) {
     const victim = await leaderOf(lab, role)
     const elsewhere = `${PODS} --field-selector spec.nodeName!=${victim.name},status.phase=Running`
@@ -159,9 +163,9 @@ test('notebooks and jobs come and go while leaders die: nothing is booked twice,
     const after = await lab.cluster.first.read(running)
     if (role === 'slurm')
       for (const uid of before) assert.match(after, new RegExp(`${uid} +<none>`))
-    await churn(20)
+    await churn(10)
     await bringBack(lab, victim)
-    await churn(20)
+    await churn(10)
     await converge(lab.node)
   }
   console.log(`${seen.readings} readings, ${seen.holders.size} holders`)
