@@ -117,7 +117,7 @@ function versionTests(test: Suite, lab: ServicesLab): void {
       conda activate ./built; python -c 'import humanize; print(humanize.__version__)'
       echo "$NOTE"; rm -rf "$PWD"`,
     )
-    assert.equal(shown, "4.9.0\none: a #note")
+    assert.equal(shown, '4.9.0\none: a #note')
   })
 
   test('software: a waiting job keeps its version after an update, and fails after a removal', async () => {
