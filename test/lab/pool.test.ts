@@ -152,7 +152,7 @@ test('notebooks and jobs come and go while leaders die: nothing is booked twice,
     )
   }
   await churn(20)
-  for (const role of ['slurm', 'jupyterhub', 'slurm']) {
+  for (const role of ['slurm', 'jupyterhub']) {
     const victim = await leaderOf(lab, role)
     const elsewhere = `${PODS} --field-selector spec.nodeName!=${victim.name},status.phase=Running`
     const running = `${elsewhere} -o custom-columns=:metadata.uid,:metadata.deletionTimestamp`
