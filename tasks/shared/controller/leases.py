@@ -50,7 +50,8 @@ def build() -> None:
     draft = STATE / "native.new"
     try:
         flags = ("-O2", "-shared", "-fPIC", "-pthread", "-o", draft)
-        run("gcc", *flags, *sorted(SOURCES.glob("*.c")), "-ldl")
+        # An old PC that starts all its services at once needs minutes.
+        run("gcc", *flags, *sorted(SOURCES.glob("*.c")), "-ldl", timeout=1200)
         commit(draft, library())
     except (Failure, OSError) as error:
         log(f"cannot compile {SOURCES}: {error}")
