@@ -120,8 +120,11 @@ test('a job that exceeds its memory is killed', async () => {
   await assertOthersGoOn()
 })
 
-test('the page says that a job ran out of memory, and runs it again with more', () =>
-  assertPageExplainsMemory(lab, 'pc'))
+test('the page says that a job ran out of memory, and runs it again with more', async () => {
+  // CONFIG has removed it.
+  await lab.node.read(`echo 'demo:${lab.password}' | chpasswd`)
+  await assertPageExplainsMemory(lab, 'pc')
+})
 
 test("an editor's connections land in one job's cgroup", () => assertEditorInJob(lab, 'pc'))
 
