@@ -90,7 +90,9 @@ async function runExamples(lab: ServicesLab, page: Page): Promise<void> {
     ! srun --gres=gpu:1 nvidia-smi; ! srun sh -c 'exit 3'
     ls $(grep -o '/usr/share/cluster-os/examples[a-z/.]*[a-z]' <<<${quoteWord(MANUAL)}) >/dev/null`,
   )
-  const countOf = (pattern: string): number => log.match(new RegExp(pattern, 'gm'))?.length ?? 0
+  // Two ranks may print their sums into one line.
+  const split = log.replaceAll(/^\d+$/gm, (sums) => sums.split('').join('\n'))
+  const countOf = (pattern: string): number => split.match(new RegExp(pattern, 'gm'))?.length ?? 0
   const counts = ['^node\\d$', `^${count}`, '^year 202[0-4]$', '^alone 1$', '^allocated node']
   assert.deepEqual(counts.map(countOf), [count, 3 * count, 5, 1, count], log)
 }
