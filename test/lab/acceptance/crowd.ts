@@ -9,8 +9,9 @@ import type { ServicesLab } from './lab.ts'
 import { importClass, PASSWORD } from './students.ts'
 
 const STUDENTS = 30
-/** Three pods and three jobs. */
+/** Three pods and three jobs, with a fixed share and `SIZES`. */
 const FITTING = 6
+const SIZES = 'roles.jupyterhub.vars.jupyterhub_sizes'
 const NOTEBOOKS = 10
 const PLACES = ['Kubernetes', 'SLURM']
 const WAITING = /number \d+ in the queue: .*(free|come first)/
@@ -80,6 +81,8 @@ async function restartHub(lab: ServicesLab, pages: Page[]): Promise<void> {
 export function crowdTests(test: Suite, lab: ServicesLab): void {
   test.campaign('crowd: thirty log in, ten start notebooks, and whoever waits sees why', () =>
     inBrowser(async (browser) => {
+      await lab.operator.operated('config set vars.kubernetes_share 25')
+      await lab.operator.operated(`config set ${SIZES} '[{name: Small, cpus: 1, memory: 4}]'`)
       const pages = await arrive(browser, lab, await importClass(lab, STUDENTS))
       const [first, rest] = [pages.slice(0, FITTING), pages.slice(FITTING, NOTEBOOKS)]
       await Promise.all(first.map((page) => start(page)))
@@ -107,6 +110,9 @@ export function crowdTests(test: Suite, lab: ServicesLab): void {
       await restartHub(lab, pages.slice(NOTEBOOKS))
       await lab.operator.operated(`user remove ${pages.map((_, n) => `student.${n}`).join(' ')}`)
       await lab.untilNothingRuns()
+      for (const key of [SIZES, 'vars.kubernetes_share']) {
+        await lab.operator.operated(`config unset ${key}`)
+      }
     }),
   )
 }
