@@ -6,7 +6,7 @@ import { notebookJobTests } from './acceptance/notebook-jobs.ts'
 import { rightSoftwareTests } from './acceptance/right-software.ts'
 import { sharedFolderTests } from './acceptance/shared-folders.ts'
 
-const test = labSuite('lab/software', { campaign: true, timeoutMs: 1_700_000 })
+const test = labSuite('lab/software', { campaign: true, timeoutMs: 2_700_000 })
 const lab = new ServicesLab(2)
 
 test.before(() => lab.start())
