@@ -18,7 +18,7 @@ PLACES = {"kubernetes": "Kubernetes", **({"slurm": "SLURM"} if SETTINGS["has_slu
 STARTS: WeakKeyDictionary[object, tuple[Wish, float]] = WeakKeyDictionary()
 # Within this time, a choice on the form becomes a start.
 FORM_S = 20
-OUTLOOKS = {"placed": "now", "booking": "now", "never": "never"}
+OUTLOOKS = {"placed": "now", "booking": "now", "waking": "now", "never": "never"}
 
 
 async def room_of(user: str, wait_s: float) -> set[str]:
