@@ -8,6 +8,7 @@ import { causeTests } from './job-pages/causes.ts'
 import { listTests } from './job-pages/lists.ts'
 import { programTests } from './job-pages/programs.ts'
 import { runTests } from './job-pages/runs.ts'
+import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/job-pages', { timeoutMs: 900_000, campaign: true })
 
@@ -21,6 +22,7 @@ test.before(async () => {
     await installEnvironment(lab.node, 'vscode')
     await startBareHub(lab.node)
   }
+  await untilThere(lab.node, 'sinfo -ho %f | grep jupyter || ! sleep 1')
 })
 test.after(() => lab.cluster.started.remove())
 
