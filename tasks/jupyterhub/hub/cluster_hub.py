@@ -12,7 +12,7 @@ from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
 from node import SETTINGS, ErrorPage, gate
-from placement import Wish
+from placement import Notebook
 from places import PLACES, STARTS, Free, free_for, job_minutes_of
 from pod_spawner import PodSpawner, pod_config, pod_environment
 from tornado import web
@@ -117,7 +117,7 @@ class ClusterSpawner(WrapSpawner):
         is_limited = self.handler is None or isinstance(self.handler.current_user, User)
         if is_limited and (why := sizes.above_limit(options, running, SETTINGS["limits"])):
             raise ErrorPage(why)
-        STARTS[self] = Wish(self.user.name, options), counts_until
+        STARTS[self] = Notebook(self.user.name, options), counts_until
         return options
 
     async def start(self) -> Any:
@@ -131,9 +131,9 @@ class ClusterSpawner(WrapSpawner):
             self.leave_queue()
 
     def leave_queue(self) -> None:
-        wish, at = STARTS[self]
+        notebook, at = STARTS[self]
         # The pool itself knows a pod from now on.
-        STARTS[self] = wish, min(at, time.time() if wish.size["where"] == "slurm" else 0)
+        STARTS[self] = notebook, min(at, time.time() if notebook.size["where"] == "slurm" else 0)
 
     async def start_child(self, options: dict[str, Any], account: dict[str, Any]) -> Any:
         self.chosen = {"options": options, "account": account}

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from placement import NOTHING, Amount, Lender, Node, Reservation, Wish, room_for
+from placement import NOTHING, Amount, Lender, Node, Notebook, Reservation, room_for
 
 Report = dict[str, Any]
 
@@ -59,7 +59,7 @@ def capacities(kubernetes: Report, slurm: Report, size: Report) -> dict[str, int
     system = [pod for pod in kubernetes["pods"] if pod["is_system"]]
     idle = [e | {"free": e["total"], "lends": True, "reservations": []} for e in slurm["nodes"]]
     nodes = nodes_of({"nodes": awake, "pods": system}, {"nodes": idle, "holders": []})
-    found = {node.name: room_for([node], Wish("", size), 0) for node in nodes}
+    found = {node.name: room_for([node], Notebook("", size), 0) for node in nodes}
     lent = {node.name: node.coming for node in nodes}
     for node in filter(lambda each: each["takes_notebooks"], idle):
         taken, total = lent.get(node["name"], NOTHING), node["total"]

@@ -47,7 +47,7 @@ def request_of(size: dict[str, Any]) -> Amount:
 
 
 @dataclass(frozen=True)
-class Wish:
+class Notebook:
     user: str
     size: dict[str, Any]
 
@@ -177,55 +177,55 @@ class Plan:
         every = node.slurm.reservations if node.slurm else []
         return next((each.name for each in every if each.start <= self.now or each.users), "")
 
-    def _lesson(self, node: Node, wish: Wish) -> Reservation | None:
+    def _lesson(self, node: Node, notebook: Notebook) -> Reservation | None:
         every = node.slurm.reservations if node.slurm else []
-        return next((each for each in reversed(every) if wish.user in each.users), None)
+        return next((each for each in reversed(every) if notebook.user in each.users), None)
 
-    def _seconds(self, node: Node, wish: Wish) -> int:
+    def _seconds(self, node: Node, notebook: Notebook) -> int:
         """How long the notebook may run on this node. 0: it has no room, whatever SLURM lends."""
-        seconds, after = int(wish.size["hours"] * 3600), node.used + request_of(wish.size)
+        seconds, after = int(notebook.size["hours"] * 3600), node.used + request_of(notebook.size)
         if not after <= node.limit:
             return 0
         if not node.slurm or after <= node.usual:
             return seconds
-        lesson = self._lesson(node, wish)
+        lesson = self._lesson(node, notebook)
         starts = [e.start for e in node.slurm.reservations if not lesson or e.start >= lesson.end]
         free_s = int(min([seconds, *(start - self.now for start in starts)]))
         return free_s if free_s == seconds or lesson and free_s >= MIN_LESSON_S else 0
 
-    def _take(self, node: Node, wish: Wish, stage: Stage) -> Outcome:
-        outcome = Outcome(stage, node.name, self._seconds(node, wish))
-        node.used, node.has_users_pods = node.used + request_of(wish.size), True
+    def _take(self, node: Node, notebook: Notebook, stage: Stage) -> Outcome:
+        outcome = Outcome(stage, node.name, self._seconds(node, notebook))
+        node.used, node.has_users_pods = node.used + request_of(notebook.size), True
         return outcome
 
-    def add(self, wish: Wish) -> Outcome:
-        request = request_of(wish.size)
-        able = [node for node in self.nodes if request <= node.own or may_borrow(node, wish)]
+    def add(self, notebook: Notebook) -> Outcome:
+        request = request_of(notebook.size)
+        able = [node for node in self.nodes if request <= node.own or may_borrow(node, notebook)]
         if self.nodes and not able:
             return Outcome("never")
-        allowed = [node for node in able if self._seconds(node, wish)]
+        allowed = [node for node in able if self._seconds(node, notebook)]
         if ready := [e for e in allowed if e.is_open and e.used + request <= e.held]:
-            return self._take(min(ready, key=lambda node: order(node, request)), wish, "placed")
-        lenders = [node for node in allowed if may_borrow(node, wish) and can_lend(node)]
+            return self._take(min(ready, key=lambda node: order(node, request)), notebook, "placed")
+        lenders = [node for node in allowed if may_borrow(node, notebook) and can_lend(node)]
         if found := [node for node in lenders if memory_to_book(node, request) is not None]:
-            node = min(found, key=lambda each: self._booking_order(each, wish))
+            node = min(found, key=lambda each: self._booking_order(each, notebook))
             if memory_mb := memory_to_book(node, request):
                 self._book(node, memory_mb)
-            return self._take(node, wish, "booking" if node.is_open else "waking")
+            return self._take(node, notebook, "booking" if node.is_open else "waking")
         if lenders:
             return self._queue(lenders, request)
         has_room = any(node not in allowed and node.used + request <= node.limit for node in able)
         return Outcome("reserved" if has_room else "full")
 
-    def _booking_order(self, node: Node, wish: Wish) -> tuple[object, ...]:
+    def _booking_order(self, node: Node, notebook: Notebook) -> tuple[object, ...]:
         """A class spreads over its room. Others fill one node, which leaves whole ones to jobs."""
         assert node.slurm
-        is_lesson = self._lesson(node, wish) is not None
+        is_lesson = self._lesson(node, notebook) is not None
         return (
-            memory_to_book(node, request_of(wish.size)) != 0,
+            memory_to_book(node, request_of(notebook.size)) != 0,
             not node.is_open,
             not is_lesson,
-            not node.slurm.core_for(request_of(wish.size)) <= node.slurm.free,
+            not node.slurm.core_for(request_of(notebook.size)) <= node.slurm.free,
             node.used.memory_mb * (1 if is_lesson else -1),
         )
 
@@ -255,9 +255,9 @@ class Plan:
         return found
 
 
-def may_borrow(node: Node, wish: Wish) -> bool:
+def may_borrow(node: Node, notebook: Notebook) -> bool:
     """A larger notebook gains nothing in a pod, and would pass SLURM's queue and limits."""
-    return bool(node.slurm) and is_small(wish.size) and request_of(wish.size) <= node.usual
+    return bool(node.slurm) and is_small(notebook.size) and request_of(notebook.size) <= node.usual
 
 
 def can_lend(node: Node) -> bool:
@@ -281,11 +281,11 @@ def memory_to_book(node: Node, request: Amount) -> int | None:
     return holder.memory_mb if holder.memory_mb and lacking <= holder <= free else None
 
 
-def room_for(nodes: list[Node], wish: Wish, now: float) -> int:
+def room_for(nodes: list[Node], notebook: Notebook, now: float) -> int:
     """How many such notebooks can start without waiting for anything to end. It fills the nodes."""
     count = 0
     for node in nodes:
         plan = Plan([node], now)
-        while plan.add(wish).node:
+        while plan.add(notebook).node:
             count += 1
     return count

@@ -9,13 +9,13 @@ from weakref import WeakKeyDictionary
 
 import sizes
 from node import SETTINGS, report
-from placement import Plan, Wish, is_small, room_for
+from placement import Notebook, Plan, is_small, room_for
 from pool import POOL
 
 PLACES = {"kubernetes": "Kubernetes", **({"slurm": "SLURM"} if SETTINGS["has_slurm"] else {})}
 # What each spawner has chosen, and the time before which the schedulers' reports lack its notebook.
 # Without them, a class that starts at once would all be sent to the same free CPU.
-STARTS: WeakKeyDictionary[object, tuple[Wish, float]] = WeakKeyDictionary()
+STARTS: WeakKeyDictionary[object, tuple[Notebook, float]] = WeakKeyDictionary()
 # Within this time, a choice on the form becomes a start.
 FORM_S = 20
 OUTLOOKS = {"placed": "now", "booking": "now", "waking": "now", "never": "never"}
@@ -43,23 +43,23 @@ class Free:
         """After the notebooks that came earlier."""
         if (nodes := POOL.nodes()) is None:
             return None
-        plan, known = Plan(nodes, time.time()), [each.wish for each in POOL.starts]
+        plan, known = Plan(nodes, time.time()), [each.notebook for each in POOL.starts]
         chosen = [
-            wish
-            for wish, at in STARTS.values()
-            if wish.size["where"] == "kubernetes"
+            notebook
+            for notebook, at in STARTS.values()
+            if notebook.size["where"] == "kubernetes"
             and time.time() - FORM_S < at
-            and wish not in known
+            and notebook not in known
         ]
-        for wish in [each.wish for each in POOL.waiting] + chosen:
-            plan.add(wish)
+        for notebook in [each.notebook for each in POOL.waiting] + chosen:
+            plan.add(notebook)
         return plan
 
     def outlooks(self, size: dict[str, Any]) -> dict[str, str]:
         """For each place `now`, `later`, `never` or `unknown`."""
         found = dict.fromkeys(PLACES, "unknown")
         if plan := self._plan():
-            found["kubernetes"] = OUTLOOKS.get(plan.add(Wish(self.user, size)).stage, "later")
+            found["kubernetes"] = OUTLOOKS.get(plan.add(Notebook(self.user, size)).stage, "later")
         if self.slurm is not None:
             found["slurm"] = sizes.outlook(size, sizes.for_notebooks(self.slurm))
         return found
@@ -70,8 +70,8 @@ class Free:
     @property
     def pods(self) -> int | None:
         """How many notebooks of 1 CPU and 1 GiB fit into pods. None: Kubernetes does not answer."""
-        wish = Wish(self.user, sizes.checked({}, [], SETTINGS["max_hours"]))
-        return room_for(plan.nodes, wish, plan.now) if (plan := self._plan()) else None
+        notebook = Notebook(self.user, sizes.checked({}, [], SETTINGS["max_hours"]))
+        return room_for(plan.nodes, notebook, plan.now) if (plan := self._plan()) else None
 
     @property
     def lent(self) -> dict[str, int]:

@@ -10,7 +10,7 @@ import aiohttp
 from kubernetes_asyncio.client import ApiException, rest
 from kubespawner import KubeSpawner
 from node import ErrorPage
-from placement import Wish, request_of
+from placement import Notebook, request_of
 from pool import POOL, Start
 
 # hub.yaml.in allows these and no others. The user can read no more of them than in a job.
@@ -145,7 +145,7 @@ class PodSpawner(KubeSpawner):
         return False
 
     async def start(self) -> Any:
-        self.waiter = Start(self.pod_name, Wish(self.user.name, self.options))
+        self.waiter = Start(self.pod_name, Notebook(self.user.name, self.options))
         async with POOL.placing(self.waiter) as place:
             if not place.node:
                 raise ErrorPage("No node of Kubernetes is large enough for that.")

@@ -16,7 +16,7 @@ from typing import Any
 import ledger
 import sizes
 from node import SETTINGS, gate
-from placement import Booking, Node, Outcome, Plan, Wish, request_of
+from placement import Booking, Node, Notebook, Outcome, Plan, request_of
 from tornado.log import app_log
 
 # A student who restarts a notebook finds its core still there.
@@ -76,7 +76,7 @@ class Start:
     """A notebook, until a list of the pods has its pod."""
 
     pod: str
-    wish: Wish
+    notebook: Notebook
     outcome: Outcome | None = None
     is_placed: asyncio.Event = field(default_factory=asyncio.Event)
     ended_at: float = math.inf
@@ -129,7 +129,7 @@ class Pool:
         pods = {(each["name"], each["node"]): each for each in self.kubernetes.value["pods"]}
         for each in self.starts:
             if each.outcome and each.is_placed.is_set():
-                pod = {"node": each.outcome.node, "request": asdict(request_of(each.wish.size))}
+                pod = {"node": each.outcome.node, "request": asdict(request_of(each.notebook.size))}
                 pods[f"jupyter/{each.pod}", each.outcome.node] = pod | {"is_system": False}
         listed = self.kubernetes.value | {"pods": list(pods.values())}
         return ledger.nodes_of(listed, self._ledger())
@@ -139,7 +139,7 @@ class Pool:
             return
         plan = Plan(nodes, time.time())
         for start in self.waiting:
-            start.outcome = plan.add(start.wish)
+            start.outcome = plan.add(start.notebook)
             if start.outcome.stage in ("placed", "never"):
                 start.is_placed.set()
         if self.slurm.is_current and time.monotonic() - self._ordered_at >= ORDER_S:

@@ -12,7 +12,7 @@ TASKS = Path(__file__).resolve().parents[2]
 sys.path += [str(TASKS / "jupyterhub/hub"), str(TASKS / "lib"), str(TASKS.parent)]
 
 import ledger  # noqa: E402
-from placement import Amount, Plan, Wish, request_of  # noqa: E402
+from placement import Amount, Notebook, Plan, request_of  # noqa: E402
 
 from tasks.kubernetes.controller import limits, share  # noqa: E402
 
@@ -69,9 +69,9 @@ class Room:
 
     def start(self, size=SMALL, user="ada"):
         """Gives the last outcome."""
-        (plan := self.plan()).add(Wish(user, size))
+        (plan := self.plan()).add(Notebook(user, size))
         self.book(plan)
-        outcome = self.plan().add(Wish(user, size))
+        outcome = self.plan().add(Notebook(user, size))
         if outcome.stage == "placed":
             pod = {"node": outcome.node, "request": asdict(request_of(size)), "is_system": False}
             self.kubernetes["pods"].append(pod)

@@ -3,7 +3,7 @@ from dataclasses import asdict
 from hypothesis import given
 from hypothesis import strategies as st
 
-from .room import SMALL, Amount, Room, Wish, ledger, request_of
+from .room import SMALL, Amount, Notebook, Room, ledger, request_of
 
 SETTINGS = {"reserved_cpus": 0, "reserved_mb": 3328, "kept_cpus": 1, "jobs_mb": 8522}
 PC = {
@@ -31,7 +31,7 @@ def room_of(workers, *reservations):
 
 def stages(room, count, user="ada", size=SMALL):
     plan = room.plan()
-    return [plan.add(Wish(user, size)).stage for _ in range(count)], plan.bookings
+    return [plan.add(Notebook(user, size)).stage for _ in range(count)], plan.bookings
 
 
 def test_small_notebooks_book_a_quarter_of_their_cpu_and_all_of_their_memory():
