@@ -4,6 +4,7 @@ import asyncio
 import math
 import time
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -73,7 +74,7 @@ class Free:
         notebook = Notebook(self.user, sizes.checked({}, [], SETTINGS["max_hours"]))
         return room_for(plan.nodes, notebook, plan.now) if (plan := self._plan()) else None
 
-    @property
+    @cached_property
     def lent(self) -> dict[str, int]:
         """By node, the CPUs that holders have."""
         nodes = [node for node in POOL.nodes() or [] if node.slurm and node.slurm.holders]
