@@ -16,6 +16,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'live prepare': 'is of use only with the image; lab/vm/live.test.ts runs it',
   'cluster-os live prepare --out first.yml --user ada --ask-user-password --until 18:00 --timezone Europe/Berlin':
     'as live prepare',
+  'cluster-os netboot accept --all': 'lab/vm/ready-root.test.ts runs it',
   'disk add': 'not run: needs a disk; lab/vm/upkeep.test.ts runs it with --erase and --force',
   'cluster-os disk add node2 /dev/sdb --for shared': 'not run: as disk add',
   'backup rotate-password': 'lab/lost-machine.test.ts runs it, as revoke prints it',
