@@ -12,7 +12,7 @@ from jupyterhub.handlers import BaseHandler
 from jupyterhub.handlers.pages import SpawnHandler
 from jupyterhub.user import User
 from node import SETTINGS, ErrorPage, gate
-from placement import Notebook
+from placement import Notebook, is_small
 from places import PLACES, STARTS, Free, free_for, job_minutes_of
 from pod_spawner import PodSpawner, pod_config, pod_environment
 from tornado import web
@@ -53,7 +53,7 @@ class ClusterSpawner(WrapSpawner):
             size = checked({"size": each["name"]})
             outlook = free.outlooks(size)
             is_allowed = not sizes.above_limit(size, [], SETTINGS["limits"])
-            if is_allowed and (best := free.best_place(size)):
+            if is_allowed and (best := sizes.best_place(outlook, is_small(size))):
                 outlook[""] = outlook[best]
                 choices.append(size | {"name": each["name"], "outlook": outlook})
         template = self.user.settings["jinja2_env"].get_template("start.html")
@@ -106,10 +106,12 @@ class ClusterSpawner(WrapSpawner):
     def admit(self, asked: dict[str, Any], free: Free, counts_until: float) -> dict[str, Any]:
         """Gives the options with their place."""
         STARTS.pop(self, None)
-        options: dict[str, Any] = asked | {"where": asked["where"] or free.best_place(asked)}
+        outlooks = free.outlooks(asked)
+        where = asked["where"] or sizes.best_place(outlooks, is_small(asked))
+        options: dict[str, Any] = asked | {"where": where}
         if not options["where"]:
             raise ErrorPage("No node is large enough for that.")
-        if free.outlooks(options)[options["where"]] == "never":
+        if outlooks[options["where"]] == "never":
             raise ErrorPage(f"No node of {PLACES[options['where']]} is large enough for that.")
         others = [e for e in self.user.spawners.values() if e is not self and e.active and e.chosen]
         running = [each.chosen["options"] for each in others]

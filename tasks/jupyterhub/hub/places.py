@@ -10,7 +10,7 @@ from weakref import WeakKeyDictionary
 
 import sizes
 from node import SETTINGS, report
-from placement import Notebook, Plan, is_small, room_for
+from placement import Notebook, Plan, room_for
 from pool import POOL
 
 PLACES = {"kubernetes": "Kubernetes", **({"slurm": "SLURM"} if SETTINGS["has_slurm"] else {})}
@@ -64,9 +64,6 @@ class Free:
         if self.slurm is not None:
             found["slurm"] = sizes.outlook(size, sizes.for_notebooks(self.slurm))
         return found
-
-    def best_place(self, size: dict[str, Any]) -> str | None:
-        return sizes.best_place(self.outlooks(size), is_small(size))
 
     @property
     def pods(self) -> int | None:
