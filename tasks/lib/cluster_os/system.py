@@ -103,7 +103,8 @@ def invocation(unit: str) -> str:
 
 
 def run(*argv: str | Path, stdin: str = "", timeout: float | None = 120, **options: Any) -> str:
-    """Returns the program's output, or raises Failure with its last line. `options`: of Popen."""
+    """Returns the program's output, or raises Failure with its last line before a hint.
+    `options`: of Popen."""
     name, pipe = Path(argv[0]).name, subprocess.PIPE
     try:
         child = subprocess.Popen(
@@ -118,7 +119,8 @@ def run(*argv: str | Path, stdin: str = "", timeout: float | None = 120, **optio
         raise Failure(f"{name} did not finish in {timeout} s") from None
     if child.returncode != 0:
         reason = errors.strip() or output.strip() or f"exit code {child.returncode}"
-        raise Failure(f"{name}: {reason.splitlines()[-1].strip()[:300]}")
+        cause = reason.partition("\nhint: ")[0].splitlines()[-1]
+        raise Failure(f"{name}: {cause.strip()[:300]}")
     return str(output)
 
 

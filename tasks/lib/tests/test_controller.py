@@ -92,3 +92,8 @@ def test_a_service_is_not_ready_while_its_next_environment_is_to_come(about, sta
     local = {"environments": {"web": {"prefix": "/old", **about}}}
     status = controller.status(View(Node("id", "node1", ""), {}, local=local))
     assert (status["state"], status["message"]) == (state, message)
+
+
+def test_a_failed_program_gives_its_cause_and_not_the_hint_after_it():
+    with pytest.raises(Failure, match=r"^sh: error: no disk$"):
+        run("sh", "-c", "printf 'working\\nerror: no disk\\nhint: add one\\n' >&2; exit 1")

@@ -162,3 +162,16 @@ def test_the_files_that_a_host_gets_are_a_whole_program(tmp_path):
     argv = [tmp_path / "lib/launch", tmp_path / "slurm/controller/verbs", "what"]
     ended = subprocess.run(argv, env={"NODE_NAME": "pc1"}, capture_output=True, text=True)
     assert ended.stderr == "no such verb: what\n"
+
+
+def test_a_maintenance_ends_while_the_node_registers_anew_but_does_not_begin(tmp_path, monkeypatch):
+    def unlisted(name):
+        raise Failure(f"scontrol: Node {name} not found")
+
+    monkeypatch.setattr(holds, "show_node", unlisted)
+    for name in ("MAINTENANCE", "SHUTDOWN"):
+        monkeypatch.setattr(holds, name, tmp_path / name)
+    holds.sync_now("pc1", "")
+    holds.MAINTENANCE.touch()
+    with pytest.raises(Failure, match="not found"):
+        holds.sync_now("pc1", "")

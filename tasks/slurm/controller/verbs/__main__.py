@@ -36,7 +36,7 @@ def main(words: list[str], name: str) -> None:
             holds.refuse_jobs(name, problem)
         case ["node-hold", problem]:
             partitions.sync()
-            holds.across_handover(lambda: holds.sync(show_node(name), problem))
+            holds.sync_now(name, problem)
         case ["node-drain"]:
             holds.set_hold(name, "left")
             holds.await_jobs(name)

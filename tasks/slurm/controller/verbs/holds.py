@@ -30,10 +30,22 @@ def is_due(reason: str, wanted: str) -> bool:
     )
 
 
+def wanted_hold(problem: str) -> str:
+    return "maintenance" if MAINTENANCE.exists() else "shutdown" if SHUTDOWN.exists() else problem
+
+
 def sync(node: Shown, problem: str) -> None:
-    wanted = "maintenance" if MAINTENANCE.exists() else "shutdown" if SHUTDOWN.exists() else problem
-    if is_due(node.reason, wanted):
+    if is_due(node.reason, wanted := wanted_hold(problem)):
         set_hold(node.name, wanted)
+
+
+def sync_now(name: str, problem: str) -> None:
+    """SLURM does not list a node while it registers a new size. Its next check ends the hold."""
+    try:
+        across_handover(lambda: sync(show_node(name), problem))
+    except Failure as error:
+        if wanted_hold(problem) or not re.search("not found|Invalid node name", str(error)):
+            raise
 
 
 def set_hold(name: str, hold: str) -> None:
