@@ -48,11 +48,16 @@ for count in range(300):
         break
 print(count)`
 
-/** Prints the part of the time in which it had its core. Emulation disturbs that less than a duration. */
-const BUSY = `python3 -c 'import time
-began, used = time.monotonic(), time.process_time()
+/**
+ * Prints the part of the time in which it had its core, and then each pod's. Emulation disturbs
+ * that less than a duration. It reads them itself, as a login for that would take seconds of CPU.
+ */
+const BUSY = `python3 -c 'import glob, time
+pods = glob.glob("/sys/fs/cgroup/kubepods.slice/*/*/cpu.stat")
+used = lambda: [time.process_time(), *(int(open(each).read().split()[1]) / 1e6 for each in pods)]
+began, before = time.monotonic(), used()
 while time.monotonic() < began + 40: pass
-print((time.process_time() - used) / (time.monotonic() - began))'`
+print(*((now - then) / (time.monotonic() - began) for now, then in zip(used(), before)))'`
 
 let shop: Workshop
 let room: Room
@@ -179,27 +184,16 @@ test('a cell that exceeds its memory loses only its kernel', async () => {
 test('three busy notebooks share one core, and a job beside them keeps its own', async () => {
   await stopAllNotebooks(lab.node)
   await untilNoHolder(lab.node)
-  const job = async () => Number(await lab.as('demo', `srun --mem 100 ${BUSY}`))
+  const job = async () => (await lab.as('demo', `srun --mem 100 ${BUSY}`)).split(' ').map(Number)
   for (const name of ['a', 'b', 'c']) await startNotebook(lab.node, `demo/${name}`, { memory: 0.5 })
   assert.equal(await lab.node.read(`${HOLDERS} -o '%N %T'`), 'pc RUNNING')
-  const alone = await job()
+  const [alone = 0] = await job()
   const names = await lab.node.read('kubectl -n jupyter get pods -l app!=hub -o name')
-  const inPods = (script: string) =>
-    Promise.all(
-      names.split('\n').map((pod) => lab.node.sh(`kubectl -n jupyter exec ${pod} -- ${script}`)),
-    )
-  await inPods("sh -c 'while test ! -e /tmp/end; do :; done >/dev/null 2>&1 &'")
-  const running = job()
-  await pc.until('grep -x . /sys/fs/cgroup/kubepods.slice/cpuset.cpus && pgrep -u demo -f began')
-  const usage =
-    'cat /proc/uptime /sys/fs/cgroup/kubepods.slice/*/*/cpu.stat | grep -E "^([0-9]|usage_)"'
-  const read = async () =>
-    [...(await pc.read(usage)).matchAll(/^(?:\w+ )?([\d.]+)/gm)].map(([, n]) => Number(n))
-  const [began = 0, ...before] = await read()
-  await pc.read('sleep 10')
-  const [ended = 0, ...after] = await read()
-  const cores = after.map((usec, at) => (usec - (before[at] ?? 0)) / 1e6 / (ended - began))
-  const beside = await running
+  for (const pod of names.split('\n')) {
+    const loop = "sh -c 'while :; do :; done >/dev/null 2>&1 &'"
+    await lab.node.read(`kubectl -n jupyter exec ${pod} -- ${loop}`)
+  }
+  const [beside = 0, ...cores] = await job()
   console.log(`the job had ${alone} and ${beside} of its core; the pods had ${cores.join(', ')}`)
   assert.equal(cores.filter((each) => each > 0.15 && each < 0.4).length, 3)
   assert.ok(alone / beside <= 1.1)
