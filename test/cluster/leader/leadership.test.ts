@@ -236,12 +236,13 @@ test('a leader whose service stays unready gives the role to the next candidate'
   assert.deepEqual([a.isRunning, world.moves], [false, ['a>b']])
 })
 
-test('start_timeout gives units longer to start, but not to recover from a failure', async () => {
-  for (const [failure, limitMs] of [
-    [STARTING, 600_000],
-    ['a.service is not active', 60_000],
+test('units have ten minutes or start_timeout to start, but one to recover from a failure', async () => {
+  for (const [failure, startTimeoutMs, limitMs] of [
+    [STARTING, undefined, 600_000],
+    [STARTING, 900_000, 900_000],
+    ['a.service is not active', 900_000, 60_000],
   ] as const) {
-    const world = await led(Object.assign(new World(), { startTimeoutMs: 600_000 }))
+    const world = await led(Object.assign(new World(), { startTimeoutMs }))
     const [a] = world.nodes
     a.failure = failure
     await world.clock.pass(limitMs - 2000)

@@ -76,6 +76,8 @@ const STARTING_TICK_MS = 250
 const MOVED_PATIENCE_MS = 2000
 /** A leader whose service does not answer for this long steps down. */
 const UNHEALTHY_MS = 60_000
+/** On a slow PC, a start that is cut short would only begin again, for ever. */
+const START_MS = 600_000
 /**
  * Grace period before a starting service, or a wait for restarting nodes, is reported as a fault.
  */
@@ -223,7 +225,7 @@ export class Leadership {
 
   /** The role's own limit, while its units are starting. One that has failed is not starting. */
   #startMs({ guard, startTimeoutMs }: Running): number | undefined {
-    return guard.isStarting() ? (startTimeoutMs ?? UNHEALTHY_MS) : undefined
+    return guard.isStarting() ? (startTimeoutMs ?? START_MS) : undefined
   }
 
   #reasonToStop(stage: Running, nowMs: number, view?: LeaderView) {
