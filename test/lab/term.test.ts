@@ -116,7 +116,9 @@ test("no memory grows faster than the data, and one user's hardly grows", () => 
     const limit = measure.isOfOneUser ? 2 : LARGE / SMALL
     const ratios = [large.seconds / small.seconds, large.mib / small.mib] as const
     if (ratios[1] > limit) grown.push(measure.title)
-    const result = `at most ${limit}: ${Math.max(...ratios) <= limit ? 'met' : 'missed'}`
+    const { maxSlowdown = limit } = measure
+    const isMet = ratios[0] <= maxSlowdown && ratios[1] <= limit
+    const result = `at most ${maxSlowdown}: ${isMet ? 'met' : 'missed'}`
     const growth = ratios.map((ratio) => ratio.toFixed(1)).join(', ')
     return `| ${[measure.title, shown(small), shown(large), growth, result, measure.runs].join(' | ')} |`
   })

@@ -3,7 +3,7 @@ import { median } from '../report.ts'
 
 export const RELEASE = '1ce03684'
 /** The large room's CPU figures may be this many times those of three nodes. */
-const MAX_GROWTH = 1.5
+const MAX_GROWTH = { node: 1.5, user: 1.3 }
 
 export interface Sample {
   readonly value: number
@@ -82,13 +82,11 @@ export function sizeTable(rows: Rows, small: Figures, large: Figures, size: numb
   return table(
     ['what', '3 nodes', `${size} nodes`, 'ratio', 'target'],
     [
-      ...rows
-        .slice(0, 2)
-        .map(({ id, title }) => [
-          title,
-          ...both(id),
-          ...compared(large[id], small[id], MAX_GROWTH),
-        ]),
+      ...[rows[0], rows[1]].map(({ id, title }) => [
+        title,
+        ...both(id),
+        ...compared(large[id], small[id], MAX_GROWTH[id]),
+      ]),
       ['leader changes during both', ...both('leaders', ''), '', `none: ${changes}`],
       [rows[2].title, ...both('newcomer'), '', ''],
       ['idle CPU of a member', ...both('idle', 'ms/s'), '', ''],

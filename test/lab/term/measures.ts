@@ -22,6 +22,8 @@ export interface Measure {
   readonly title: string
   /** Its own data is the same at both sizes. */
   readonly isOfOneUser?: boolean
+  /** A stricter target for the growth of its time. */
+  readonly maxSlowdown?: number
   readonly runs: number
   /** The processes whose memory counts. */
   readonly command: RegExp
@@ -64,11 +66,12 @@ async function visit(
 
 let added = 0
 
-async function addUser(lab: ServicesLab): Promise<number> {
+/** The seconds until a new user has logged in on another node, and run a job from there. */
+export async function addUser(lab: ServicesLab): Promise<number> {
   const name = `late${process.pid}x${++added}`
   return seconds(async () => {
     await lab.operator.operated(`user add ${name}`)
-    assert.equal(await lab.as(name, 'srun whoami'), name)
+    assert.equal(await lab.as(name, 'ssh -n -o BatchMode=yes node2 srun whoami'), name)
   })
 }
 
@@ -168,7 +171,13 @@ export const MEASURES: readonly Measure[] = [
         assert.ok(Number(/backed up (\d+) files/.exec(output)?.[1]) >= users * FILES_EACH, output)
       }),
   },
-  { title: '`user add`, until a first job', runs: 1, command: /cluster-os\S*\.mjs/, run: addUser },
+  {
+    title: '`user add`, until a login and a job',
+    maxSlowdown: 1.3,
+    runs: 3,
+    command: /cluster-os\S*\.mjs/,
+    run: addUser,
+  },
   {
     title: "accounting's leader dies, until `sacct` answers",
     runs: 1,
