@@ -5,11 +5,14 @@ import { createHash } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Uids } from '../../../agent/src/cli/config/uids.ts'
 import { DesiredState } from '../../../agent/src/cluster/config/active-config.ts'
+import type { StoredDocument } from '../../../agent/src/cluster/config/history.ts'
 import { makeConfig } from '../../../agent/src/cluster/identity/issue.ts'
 import type { NodeId } from '../../../agent/src/cluster/protocol/encoding/node-id.ts'
 import type { ConfigStatement } from '../../../agent/src/cluster/protocol/statement.ts'
 import { cachedVersionOf } from '../../../agent/src/cluster/rollout/inputs.ts'
+import { surround } from '../../cli/call.ts'
 import { suite } from '../../harness.ts'
 import { hand, member, NOW, OPERATOR } from '../identity/cluster.ts'
 import { written } from '../slow-disk.ts'
@@ -201,6 +204,21 @@ test('documents and bundles in force are needed, and the last twenty documents a
   assert.ok(node.state.isNeeded(documents.at(-1)?.digest ?? ''))
   assert.ok(!node.state.isNeeded(documents[0]?.digest ?? ''))
   assert.ok(node.state.isNeeded(bundle))
+})
+
+test('the history gives the same former uids with and without its lists of dropped users', async () => {
+  const lists = ['ann: {uid: 2000}, bob: {uid: 2001}', 'bob: {uid: 2001}', 'bob: {uid: 2002}', '']
+  for (const [at, text] of lists.map((users) => `users: {${users}}`).entries()) {
+    node.blobs.set(digestOf(text), Buffer.from(text))
+    await node.hears(configOf(at + 1, text))
+  }
+  const view = { ...node.start().view(), floors: {} }
+  assert.deepEqual(view.documents[1]?.dropped, [[2000, 'ann']])
+  const earlier = view.documents.map(({ text }) => ({ text }) as StoredDocument)
+  for (const documents of [view.documents, earlier]) {
+    const { removed } = new Uids({ ...view, documents }, {}, surround().context)
+    assert.equal([...removed].join(' '), '2000,ann 2001,bob 2002,bob')
+  }
 })
 
 test.run()

@@ -51,10 +51,12 @@ export class Uids {
 
   /** It reads the whole history: earlier releases, and signing without an agent, record nothing. */
   constructor(view: ConfigView, flags: { readonly samePerson?: boolean }, context: CommandContext) {
-    let active = NOTHING_DESIRED
-    for (const { text } of view.documents) {
-      active = readStored(text)
-      const users = (active.users ?? []).map(({ uid, name }) => [uid, name] as const)
+    const active = readStored(view.documents.at(-1)?.text ?? '')
+    for (const [at, { text }] of view.documents.entries()) {
+      // The other users are in the next document too, and parsing a long history takes a second.
+      const users =
+        view.documents[at + 1]?.dropped ??
+        (readStored(text).users ?? []).map(({ uid, name }) => [uid, name] as const)
       for (const [uid, name] of [...readRemoved(text), ...users]) {
         this.#names.delete(uid)
         this.#names.set(uid, name)

@@ -76,6 +76,13 @@ const isSlow = (): Error => new Error('slow')
 const RETRY_MS = 1000
 const MAX_RETRY_MS = 30_000
 
+function droppedUsers({ users = [] }: Desired, next: Desired): [uid: number, name: string][] {
+  const names = new Map(next.users?.map(({ uid, name }) => [uid, name]))
+  return users
+    .filter(({ uid, name }) => names.get(uid) !== name)
+    .map(({ uid, name }) => [uid, name])
+}
+
 export class DesiredState {
   readonly #port: DesiredPort
   readonly #callbacks: ((current: ActiveConfig) => void)[] = []
@@ -252,8 +259,12 @@ export class DesiredState {
     const current = this.#understood(kept)
     if (current === undefined) return true
     const { folder, cluster, log } = this.#port
+    const dropped = this.#current && {
+      dropped: droppedUsers(this.#current.desired, current.desired),
+    }
+    const documents = [...this.#documents, { ...kept, ...dropped }]
     try {
-      this.#documents = await storeDocuments(folder, cluster, [...this.#documents, kept])
+      this.#documents = await storeDocuments(folder, cluster, documents)
     } catch (error) {
       this.#fail(version, error)
       return false

@@ -66,8 +66,17 @@ export function makeRole(name: string, said: Partial<DesiredRole>): DesiredRole 
   return { name, ...nothing, isOff: false, ...said }
 }
 
+/** A command reads the active document and the next many times, and a school's takes 0.1 s. */
+let recent: (readonly [text: string, Desired])[] = []
+
 /** Throws YAML_SYNTAX or DESIRED with the location of a mistake. */
 export function parseDesired(text: string, file: string): Desired {
+  const desired = recent.find(([known]) => known === text)?.[1] ?? readDesired(text, file)
+  recent = [[text, desired] as const, ...recent.filter(([known]) => known !== text)].slice(0, 3)
+  return desired
+}
+
+function readDesired(text: string, file: string): Desired {
   const start = { file, line: 1, column: 1 }
   if (Buffer.byteLength(text) > MAX_DOCUMENT_BYTES) {
     const hint = 'put large data into the bundle of its role'

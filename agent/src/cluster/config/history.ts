@@ -15,6 +15,8 @@ export interface StoredDocument {
   /** The id of the operator's key. Earlier releases did not store it. */
   readonly key?: string
   readonly text: string
+  /** The users of the document before it that it lacks. Earlier releases did not store them. */
+  readonly dropped?: readonly (readonly [uid: number, name: string])[]
 }
 
 interface Written {
