@@ -2,7 +2,6 @@
 
 import hashlib
 import hmac
-import pwd
 import time
 from collections.abc import Container
 from dataclasses import dataclass
@@ -25,14 +24,6 @@ class Account:
     @property
     def is_active(self) -> bool:
         return not self.expires or time.strftime("%Y-%m-%d", time.gmtime()) <= self.expires
-
-    @property
-    def exists(self) -> bool:
-        """While a list is applied, the name may already be another person's."""
-        try:
-            return pwd.getpwnam(self.name).pw_uid == self.uid
-        except KeyError:
-            return False
 
     def is_invited_by(self, token: str) -> bool:
         return not self.password and hmac.compare_digest(self.invitation[-32:], digest(token))

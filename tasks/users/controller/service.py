@@ -9,46 +9,30 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_os import wire
-from cluster_os.class_changes import with_class_changes
 from cluster_os.controller import Controller, wake
 from cluster_os.logins import CURRENT
-from cluster_os.system import Failure, log, read_json, write_file
+from cluster_os.system import Failure, read_json, write_file
 from cluster_os.view import Node, Values, View, known_fields
 
-from . import access, host_trust, machine, resets, sync, ways_in
+from . import access, host_trust, machine, resets, ways_in
 from .accounts import Account, digest, links_report
 from .class_desk import ClassDesk
 from .credentials import hash_of, ssh_key_of
+from .following import APPLIED, SETTINGS, Following
 from .reset_links import VALID_S, is_recent, link_in, new_link, resets_report, state_of
 from .reset_work import ResetWork
 from .store import Store
+from .survey import rows_of
 
 PORT = 646
 SOCKET = Path("/run/cluster-os-logins/root.sock")
 # For every user, through ../passwd and ../commands/folder.
 OWN_SOCKET = SOCKET.with_name("own.sock")
-# Written by the playbook.
-SETTINGS = machine.STATE / "settings.json"
-# The list that was last applied. Logins work with it until the agent has one, after its start.
-APPLIED = machine.STATE / "accounts.json"
 PEER_S = 5
 WARN_AFTER_S = 45
 # So long, whoever resets waits for the report.
 REPORT_S = 30
 PUBLIC_FIELDS = ("name", "uid", "groups", "email", "expires", "seat", "typed_email")
-
-
-def follow(configured: list[Values], desk: ClassDesk) -> list[str]:
-    """Applies the list with the teachers' changes, and returns the failures."""
-    settings = read_json(SETTINGS)
-    if settings is None:
-        raise Failure("the playbook has not written the settings on this node")
-    users = with_class_changes(configured, changes := desk.changes(configured))
-    failures, clashes = sync.apply(users, settings, lambda what: log(what[:300]))
-    applied = {"version": 1, "users": users, "clashes": clashes, "configured": configured}
-    write_file(APPLIED, json.dumps(applied) + "\n")
-    desk.publish(changes)
-    return failures
 
 
 class Logins(Controller):
@@ -66,6 +50,7 @@ class Logins(Controller):
         self.ledger = resets.Ledger(machine.STATE / "resets-v1.json")
         self.work = ResetWork(self.ledger, self.store, self.lock, self.here, lambda: self.view)
         self.desk = ClassDesk(self.store, self.lock, self.spread)
+        self.following = Following(self.desk)
         self.published = ""
         self.listener = wire.PeerListener(self.listen)
         # Pairs of digests that an exchange has not made equal: the configurations differ.
@@ -74,7 +59,7 @@ class Logins(Controller):
 
     def reconcile(self, view: View) -> None:
         self.view = view
-        failures = [] if view.users is None or view.paused else follow(view.users, self.desk)
+        failures = self.following.apply(view)
         applied = read_json(APPLIED)
         if applied is None:
             return
@@ -104,7 +89,10 @@ class Logins(Controller):
         machine.watch_shadow(wake)
 
     def here(self) -> list[Account]:
-        return [e for e in self.accounts if e.name not in self.clashes and e.exists]
+        """While a list is applied, a name may already be another person's."""
+        local = {(row[0], row[2]) for row in rows_of("passwd") if len(row) > 2}
+        accounts = (each for each in self.accounts if each.name not in self.clashes)
+        return [each for each in accounts if (each.name, str(each.uid)) in local]
 
     def apply(self) -> None:
         with self.lock:
