@@ -86,9 +86,14 @@ def claim(path: Path, mode: int) -> bool:
 
 def make(view: View, source: str) -> None:
     """A folder that cannot be made holds up no home and no job. It is tried again at the next change."""
-    groups, refused = wanted(view), []
+    groups, before, failed = wanted(view), read_object(DONE), []
+    # Each step waits for the folder's leases to end, even if it changes nothing.
+    done = before.get("groups", {}) if before.get("source") == source else {}
     for name, (members, teachers) in groups.items():
+        is_done = done.get(name) == groups[name] and name not in before.get("failed", groups)
         try:
+            if is_done and (GROUPS / name).is_dir():
+                continue
             if not claim(GROUPS, 0o755) or not claim(GROUPS / name, 0o750):
                 raise FileExistsError("it exists with another owner or mode")
             make_folder(GROUPS, 0, 0o755)
@@ -103,6 +108,7 @@ def make(view: View, source: str) -> None:
                 make_folder(GROUPS / name / "teachers", teachers, 0o2770)
         except OSError as error:
             log(f"{GROUPS / name} is left as it is: {error}")
-            refused += [name] if view.nfs else []
-    write_json(DONE, {"source": source, "groups": groups, "refused": refused})
+            failed.append(name)
+    refused = failed if view.nfs else []
+    write_json(DONE, {"source": source, "groups": groups, "failed": failed, "refused": refused})
     DONE.touch()

@@ -23,6 +23,8 @@ PUBLIC = MOUNT / "public"
 RECORDS = STATE / "homes.json"
 # By user: why the home has not moved yet.
 DELAYS = RUN / "delays.json"
+# Touched after each finished home.
+MADE = RUN / "home-made"
 # The volume whose top-level folders this node has seen to.
 PREPARED = STATE / "prepared.json"
 BUSY = "it moves when the user has no process there"
@@ -54,10 +56,13 @@ def is_new(name: str, record: dict[str, Any]) -> bool:
     return bool(record.get("created_ns") != created_ns(name))
 
 
+def is_recent(sign: Path) -> bool:
+    return sign.exists() and time.time() - sign.stat().st_mtime < 60
+
+
 def is_advancing() -> bool:
     """Work has arrived, or a step has ended, within a minute. A whole class takes several."""
-    signs = (USERS, ACCOUNTS, MOUNTED, PREPARED, group_folders.DONE, RECORDS)
-    return any(e.exists() and time.time() - e.stat().st_mtime < 60 for e in signs)
+    return any(map(is_recent, (USERS, ACCOUNTS, MOUNTED, PREPARED, group_folders.DONE, RECORDS)))
 
 
 def due(users: dict[str, int], source: str, is_off: bool = False) -> list[str]:

@@ -99,6 +99,7 @@ class Mover:
             if is_copy:
                 homes.move_in(account, self.node, partial(self.note, name))
             member_folders.make(view, groups, account, home, partial(homes.as_user, account))
+            homes.MADE.touch()
         except (Failure, OSError) as error:
             return str(error).removeprefix(f"{PROGRAM.name}: ")
         memberships = view.memberships.get(name, {})

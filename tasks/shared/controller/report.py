@@ -196,11 +196,16 @@ def why_not_ready(view: View) -> str:
     if not units.is_mounted():
         return f"{MOUNT} is not mounted; see: journalctl -u {units.MOUNT_UNIT}"
     if not units.answers():
+        if homes.is_recent(homes.MADE):
+            raise Waiting(f"making the homes, while {MOUNT} is slow")
         return f"{MOUNT} does not answer"
     if reason := why_unreadable(view):
         return reason
-    if not homes.are_set_up(view, units.mounted_source()):
-        if homes.is_advancing():
-            raise Waiting("making the homes")
+    if not homes.are_set_up(view, source := units.mounted_source()):
+        if homes.is_advancing() or units.is_moving_homes():
+            left = len(homes.due(view.users, source))
+            raise Waiting(
+                f"making the homes, {left} left" if left else "making the groups' folders"
+            )
         return f"the homes are not set up yet; see: journalctl -u {units.HOMES_UNIT}"
     return ""

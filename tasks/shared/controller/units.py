@@ -102,6 +102,12 @@ def answers() -> bool:
     return is_mounted() and LISTER.answers(15)
 
 
+def is_moving_homes() -> bool:
+    """The unit runs and has not crashed. On a busy cluster, one of its steps takes minutes."""
+    is_running = bool(invocation(HOMES_UNIT))
+    return is_running and run("systemctl", "show", "-P", "NRestarts", HOMES_UNIT).strip() == "0"
+
+
 def mount() -> None:
     """The unit keeps trying, so a server that is away is no failure."""
     if not is_mounted():

@@ -25,6 +25,7 @@ def view(monkeypatch, tmp_path):
     for name in ("RECORDS", "DELAYS"):
         for module in (homes, mover):
             monkeypatch.setattr(module, name, tmp_path / name)
+    monkeypatch.setattr(homes, "MADE", tmp_path / "made")
     monkeypatch.setattr("tasks.shared.controller.mover.swap_home", lambda *_: None)
     return make_view("up", {}, users=users)
 
