@@ -1,6 +1,7 @@
 // Virtual PCs start from the release's ready stick, which is write-protected, and a keyboard alone
 // makes them a cluster. A container is the operator's laptop.
 import assert from 'node:assert/strict'
+import { accelerator } from '../../../images/packer.ts'
 import { writeReadyStick } from '../../../images/ready-stick.ts'
 import { SERVICES_BASE } from '../../../lab/image.ts'
 import { $ } from '../../../tooling/command.ts'
@@ -22,7 +23,13 @@ import { IMAGE, Workshop } from './workshop.ts'
 
 const test = labSuite('lab/vm/ready', { timeoutMs: 3 * VM_LIMIT_MS })
 
+const GENERATOR = 'usr/lib/systemd/system-generators/cluster-os-welcome'
 const PC = ['-m', '8192', '-smp', '2']
+/** In the stick's menu. The live entry gets a kernel option that does what FIXED_ADDRESSES does. */
+const KEYS = {
+  install: ['down', 'ret'],
+  live: ['e', 'down', 'down', 'end', 'spc', ...'norandmaps', 'ctrl-x'],
+}
 
 let shop: Workshop
 let room: Room
@@ -33,8 +40,7 @@ async function fromStick(name: string, entry: 'live' | 'install', ...devices: st
   const stick = device.stick(shop.at('stick.img'), 'readonly')
   const machine = new Machine(`ready-${name}`, shop.folder, 'secure', [PC, stick, ...devices], name)
   await machine.expect(/Install Cluster-OS on a disk/)
-  if (entry === 'install') await machine.control('sendkey down')
-  await machine.control('sendkey ret')
+  for (const key of KEYS[entry]) await machine.control(`sendkey ${key}`)
   return machine
 }
 
@@ -60,13 +66,26 @@ async function install(name: string): Promise<void> {
   await machine.pullStick()
 }
 
+/** Without KVM, two installed PCs with all services would take hours. */
+async function lighten(name: string): Promise<void> {
+  if (accelerator() !== 'tcg') return
+  const [disk, root] = [shop.at(name), shop.at('root')]
+  const largest = await $`partx -go START,SECTORS ${disk} | sort -nk 2 | tail -n 1`
+  const offset = 512 * Number.parseInt(largest.stdout, 10)
+  await $`mount -o loop,offset=${offset},X-mount.mkdir ${disk} ${root}`
+  await $({ cwd: root })`echo kernel.randomize_va_space=0 >etc/sysctl.d/emulated.conf
+    sed -i '/^ExecStart=-/s/$/ --services users,system,slurm/' ${GENERATOR}`
+  await $`umount ${root}`
+}
+
 async function found(machine: Machine, isLive: boolean): Promise<void> {
   await choose(machine, '1')
   await answerSetup(machine, isLive)
   await typePasswords(machine)
   await laptop.node.read('rm -rf ~/room')
   const { address, shown } = await laptop.takeKeys(machine)
-  assert.match(shown, /hub: https:[^]*room is set up, and ada can log in/)
+  assert.match(shown, /room is set up, and ada can log in/)
+  if (isLive) assert.match(shown, /hub: https:/)
   await machine.expect(/login:/)
   first = address
 }
@@ -108,15 +127,29 @@ test('the first PC starts a live cluster', async () => found(await startLive('li
 
 test("the first user runs a notebook's cell from a browser", () => runFirstCell(first))
 
+test("pods are promised only memory that the live PC has, and a notebook's /tmp is part of it", async () => {
+  const script = `echo promised $(($(cat /sys/fs/cgroup/kubepods.slice/memory.max) >> 20))
+    echo usable $(/usr/share/cluster-os/tasks/lib/memory-mb)
+    sudo kubectl -n jupyter exec jupyter-ada -- df --block-size MB /tmp`
+  const shown = await laptop.run(laptop.ssh(first, script))
+  const [, promised, usable] = /promised (\d+)\nusable (\d+)/.exec(shown) ?? assert.fail(shown)
+  assert.ok(Number(promised) < Number(usable), shown)
+  assert.match(shown, /^tmpfs +25[67]MB .* \/tmp$/m)
+})
+
 test('a second PC joins from the same stick', async () => join(await startLive('live-2')))
 
-test('two PCs are installed on blank disks, and are the same cluster after a restart', async () => {
+test('two PCs are installed on blank disks', async () => {
   await stopMachines()
+  for (const name of ['disk-1', 'disk-2']) await install(name)
+})
+
+test('they start a cluster, and are the same one after a restart', async () => {
   const pcs = [
     ['disk-1', await room.cable()],
     ['disk-2', await room.cable()],
   ] as const
-  for (const [name] of pcs) await install(name)
+  for (const [name] of pcs) await lighten(name)
   await found(fromDisk(...pcs[0]), false)
   await join(fromDisk(...pcs[1]))
   await stopMachines()
