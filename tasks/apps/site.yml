@@ -7,7 +7,9 @@
   tasks:
     - name: Check that the roles which it needs are on
       assert:
-        that: "['users', 'shared', 'environments', 'kubernetes'] is subset(cluster_os_roles)"
+        that: >-
+          'users' in cluster_os_roles and 'shared' in cluster_os_roles
+          and 'environments' in cluster_os_roles and 'kubernetes' in cluster_os_roles
         fail_msg: apps needs the roles users, shared, environments and kubernetes; give it the group of kubernetes, if that has one
         quiet: true
 

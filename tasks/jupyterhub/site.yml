@@ -10,7 +10,7 @@
   tasks:
     - name: Check that the roles which it needs are on
       assert:
-        that: "['users', 'environments'] is subset(cluster_os_roles)"
+        that: "'users' in cluster_os_roles and 'environments' in cluster_os_roles"
         fail_msg: jupyterhub needs the roles users, environments and kubernetes
         quiet: true
 

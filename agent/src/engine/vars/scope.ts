@@ -39,6 +39,9 @@ export interface ScopeOptions {
   readonly context: Omit<TemplateContext, 'scope'>
 }
 
+/** Lists of which `ITEM in LIST` reads only that item. */
+const SEARCHED = new Set(['group_names', 'cluster_os_roles'])
+
 export class VariableScope implements Scope {
   readonly #options: ScopeOptions
   readonly #rendered = new Map<string, Value>()
@@ -81,10 +84,8 @@ export class VariableScope implements Scope {
 
   lookup(name: string, sought?: string): Value {
     // Not cached, so that `magic` also sees the next use.
-    if (sought !== undefined && name === 'group_names' && !this.#options.special.has(name)) {
-      const groups = this.#options.magic(name, sought)
-      if (groups !== undefined) return groups
-    }
+    const list = sought !== undefined && SEARCHED.has(name) && this.find(name, sought)?.value
+    if (Array.isArray(list) && list.every((each) => typeof each === 'string')) return list
     const known = this.#rendered.get(name)
     if (known !== undefined) return known
     const found = this.find(name)
@@ -112,11 +113,11 @@ export class VariableScope implements Scope {
   }
 
   /** A variable as it was written, with its origin. */
-  find(name: string): Found | undefined {
+  find(name: string, sought?: string): Found | undefined {
     const { special, magic } = this.#options
     const own = special.get(name)
     if (own !== undefined) return { value: own, origin: 'the loop', layer: 'loop' }
-    const made = magic(name)
+    const made = magic(name, sought)
     if (made !== undefined) return { value: made, origin: 'the run', layer: 'magic variables' }
     for (const layer of this.#layers) {
       const found = layer.get(name)

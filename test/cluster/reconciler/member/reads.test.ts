@@ -38,7 +38,7 @@ async function play(task: string, reasons = ['first play'], onEvent?: () => void
     reasons,
     service: { after: [], secrets: {}, hasUsers: true, hasReceipts: true },
     inputs: {},
-    localData: { cluster_os_users: [] },
+    localData: { cluster_os_users: [], cluster_os_roles: ['web'] },
   }
   const reads = new Reads()
   await new Convergence({
@@ -70,6 +70,12 @@ const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][
     ['group web', 'group db'],
   ],
   [`{debug: {msg: "{{ 'web' in group_names }} {{ group_names }}"}}`, ['group web', 'group_names']],
+  [
+    `{assert: {that: "'web' in cluster_os_roles and 'db' not in cluster_os_roles | default(['db'])"}}`,
+    ['cluster_os_roles:web', 'cluster_os_roles:db'],
+  ],
+  [`{assert: {that: "'a' in cluster_os_other | default(['a'])"}}`, ['cluster_os_other']],
+  ['{debug: {var: cluster_os_roles}}', ['cluster_os_roles']],
   ['{debug: {var: ansible_host}}', ['ansible_host']],
   ['{debug: {var: groups.all}}', INVENTORY],
   ['{debug: {var: hostvars.b.ansible_host}}', [...INVENTORY, 'ansible_host']],

@@ -83,9 +83,11 @@ export function roleInputs(work: RoleSpec & PlaybookView, { self, works }: Clust
     const { bundle, vars, group } = works.find(({ role }) => role === name) ?? {}
     return [`role ${name}`, [bundle, vars, group]]
   })
+  const on = (local['cluster_os_roles'] ?? []) as readonly string[]
   return digestsOf({
     ...work.data,
     ...local,
+    ...Object.fromEntries(on.map((name) => [`cluster_os_roles:${name}`, true])),
     ...Object.fromEntries(earlier),
     ...(isBuiltInService(work) && addressApart(self)),
     files: [work.bundle, local['cluster_os_artifacts']],

@@ -91,10 +91,21 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
   'not in': (a, b) => !contains(b, a),
 }
 
-/** The variable of `ITEM in VARIABLE`. The result depends on less than its whole value. */
+/**
+ * The variable of `ITEM in VARIABLE`, also with `| default(OTHER)`. The result depends on less than
+ * its whole value.
+ */
 function searchedName({ ops: [op, next] }: Nodes.CompareNode): Nodes.SymbolNode | undefined {
   const isSearch = next === undefined && (op?.type === 'in' || op?.type === 'not in')
-  return isSearch && op.expr.typename === 'Symbol' ? (op.expr as Nodes.SymbolNode) : undefined
+  const list = isSearch ? withoutDefault(op.expr) : undefined
+  return list?.typename === 'Symbol' ? (list as Nodes.SymbolNode) : undefined
+}
+
+function withoutDefault(node: Nodes.Node): Nodes.Node | undefined {
+  if (node.typename !== 'Filter') return node
+  const { name, args } = node as Nodes.CallNode
+  const isDefault = (name as Nodes.SymbolNode).value === 'default' && args.children.length === 2
+  return isDefault ? args.children[0] : undefined
 }
 
 function comparison(node: Nodes.CompareNode, { value }: Compiler): Condition {
@@ -106,10 +117,11 @@ function comparison(node: Nodes.CompareNode, { value }: Compiler): Condition {
   return (frame) => {
     let left = first(frame)
     for (const step of steps) {
-      const right =
+      const found =
         searched !== undefined && typeof left === 'string'
           ? frame.lookup(searched.value, searched, left)
-          : step.run(frame)
+          : undefined
+      const right = found === undefined || found instanceof Undefined ? step.run(frame) : found
       frame.runtime.spot = step.node
       const unknown = deepUnknown(left) ?? deepUnknown(right)
       if (unknown !== undefined) return unknown
