@@ -26,7 +26,7 @@ const services = (all: Record<string, ServiceStatus['health']>): ServiceStatus[]
   }))
 
 /** The lines of `--wait`, without a terminal, for an agent that gives these answers in turn. */
-async function printedWhile(answers: readonly object[]): Promise<string[]> {
+async function printedWhile(answers: readonly object[], code = 0, flags = {}): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'own-change-'))
   const [socket, left] = [join(folder, 'socket'), [...answers]]
   const server = await serveUnix(socket, (_, answer) => {
@@ -35,7 +35,7 @@ async function printedWhile(answers: readonly object[]): Promise<string[]> {
   })
   const { said, context } = surround()
   try {
-    assert.equal(await awaitConverged({ socket }, context, 2, { changed: USERS }), 0)
+    assert.equal(await awaitConverged({ socket, ...flags }, context, 2, { changed: USERS }), code)
   } finally {
     await server.close()
     rmSync(folder, { recursive: true })
@@ -101,6 +101,19 @@ test('a log does not get each step of each node', async () => {
   assert.equal(lines.at(0), 'users: 0/1 ready (a: one)')
   assert.equal(lines.at(-1), 'users: 1/1 up to date, 1/1 ready')
   assert.ok(lines.length < answers.length, lines.join('\n'))
+})
+
+test('a wait that times out says what it waits for, and a running retry is no failure', async () => {
+  const [users, web] = services({ users: 'converging', web: 'failed' })
+  const all = [
+    { ...users, pending: [{ node: 'a', reason: 'making the homes' }] },
+    { ...web, failed: [{ node: 'b', reason: 'trying again now', code: 'retrying' }] },
+  ]
+  const lines = await printedWhile([{ config: 2, services: all }], 4, { wait: true, timeout: '0' })
+  assert.deepEqual(lines.slice(-3, -1), [
+    'still waiting for users on a: making the homes',
+    'still waiting for web on b: trying again now',
+  ])
 })
 
 test.run()

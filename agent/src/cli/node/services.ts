@@ -119,6 +119,24 @@ function nodeChanges(services: readonly ServiceStatus[], seen: Map<string, strin
   })
 }
 
+const waitingLines = ({ role, failed, pending }: ServiceStatus): string[] =>
+  reasonLines([...failed, ...pending]).map((line) => `still waiting for ${role} on ${line}`)
+
+/** A play that is running again may yet succeed. */
+const isFinal = ({ failed }: ServiceStatus): boolean =>
+  failed.some(({ code }) => code !== 'retrying')
+
+class Failures {
+  #sinceMs = new Map<string, number>()
+
+  /** Those of the failing roles that have been failing for long enough. */
+  lasting(failing: readonly ServiceStatus[], nowMs: number): ServiceStatus[] {
+    const sinceMs = (role: string): number => this.#sinceMs.get(role) ?? nowMs
+    this.#sinceMs = new Map(failing.map(({ role }) => [role, sinceMs(role)]))
+    return failing.filter((each) => isFinal(each) && nowMs - sinceMs(each.role) >= FAILED_FOR_MS)
+  }
+}
+
 /**
  * Prints progress to standard error until every role is ready on every member that is up, and
  * returns the exit code. `version`: of the configuration that has to be active first.
@@ -134,7 +152,7 @@ export async function awaitConverged(
   const { say, update } = progressBoard(context, systemClock)
   const nodes = new Map<string, string>()
   let isReported = false
-  let failedSinceMs: number | undefined
+  const failures = new Failures()
   let shown = { healths: '', atMs: Number.NEGATIVE_INFINITY }
   for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
     const status = await askOnce<Status>({ ask: 'status' }, flags, context)
@@ -157,17 +175,18 @@ export async function awaitConverged(
     }
     const open = services.filter(isOpen)
     if (isActive && open.length === 0) return 0
-    const failed = isActive ? open.filter(({ health }) => health === 'failed') : []
-    failedSinceMs = failed.length === 0 ? undefined : (failedSinceMs ?? nowMs)
-    const hasFailed = nowMs - (failedSinceMs ?? nowMs) >= FAILED_FOR_MS
-    if (!hasFailed && nowMs - startMs < limitMs) continue
+    const failing = isActive ? open.filter(({ health }) => health === 'failed') : []
+    const isLate = nowMs - startMs >= limitMs
+    const failed = isLate ? failing.filter(isFinal) : failures.lasting(failing, nowMs)
+    if (failed.length === 0 && !isLate) continue
     for (const { role, failed: reasons } of failed) {
       for (const line of reasonLines(reasons)) say(`${role} has failed on ${line}`)
       say(`details: cluster-os logs ${role}`)
     }
-    if (failed.length === 0)
-      say('the cluster has not converged yet, and keeps trying; see: cluster-os status')
-    return failed.length > 0 ? EXIT_CODES.failed : EXIT_CODES.late
+    if (failed.length > 0) return EXIT_CODES.failed
+    for (const line of open.flatMap(waitingLines)) say(line)
+    say('the cluster has not converged yet, and keeps trying; see: cluster-os status')
+    return EXIT_CODES.late
   }
   return Number(context.signal.reason) || 130
 }

@@ -150,7 +150,7 @@ const ROLE_REPORT = fields<RoleReport>({
   isOverdue: flag,
   isOutage: flag,
   message: text,
-  code: oneOf('waiting-for-role'),
+  code: oneOf('waiting-for-role', 'retrying'),
   hasState: flag,
   values: (value) =>
     typeof value === 'string' && value.length <= MAX_VALUES_BYTES ? value : undefined,

@@ -71,7 +71,7 @@ export interface RoleReport extends Protection {
   readonly isOutage?: boolean
   readonly message?: string
   /** The kind of `message`, where `state` does not imply it. */
-  readonly code?: 'waiting-for-role'
+  readonly code?: 'waiting-for-role' | 'retrying'
   /** It holds a snapshot of the service's state. */
   readonly hasState?: boolean
   /**

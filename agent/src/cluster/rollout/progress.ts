@@ -83,10 +83,11 @@ export class NodeProgress {
   }
 
   /** Marks a version as applied without a run: it changes nothing that the last play read. */
-  advance({ role, version }: RoleSpec): void {
+  advance({ role, version }: RoleSpec): boolean {
     const entry = this.of(role)
-    if (version === undefined || entry?.state !== 'ok' || entry.version === version) return
+    if (version === undefined || entry?.state !== 'ok' || entry.version === version) return false
     this.#set(role, { ...entry, version })
+    return true
   }
 
   refresh(role: string): void {
@@ -163,7 +164,8 @@ export class NodeProgress {
     if (entry === undefined) return {}
     const { version, state, message } = entry
     if (state === 'failed' && this.#retrying.has(role)) {
-      return { version, state, message: brief(`trying again now, after: ${message ?? state}`) }
+      const again = brief(`trying again now, after: ${message ?? state}`)
+      return { version, state, message: again, code: 'retrying' }
     }
     if (state !== 'ok') return { version, state, ...(message === undefined ? {} : { message }) }
     // Without the role's files, as just after a restart, it may have a controller yet to answer.

@@ -84,9 +84,9 @@ const OTHER_PACKAGE: Outcome = ['pending', 'other-package', 'has another version
 /** The programs that a role runs report ENOSPC only as text. */
 const ENOSPC = /disk is full|no space (?:is )?left/i
 
-const failure = (reason: string): Outcome => [
+const failure = (reason: string, code: ReasonCode = 'failed'): Outcome => [
   'failed',
-  ENOSPC.test(reason) ? 'disk-full' : 'failed',
+  ENOSPC.test(reason) ? 'disk-full' : code,
   reason,
 ]
 
@@ -99,7 +99,7 @@ function outcomeOf(
   if (report?.state === undefined || report.version !== version)
     return ['pending', 'not-applied', 'not applied yet']
   const { state, message } = report
-  if (state === 'failed') return failure(message ?? 'failed')
+  if (state === 'failed') return failure(message ?? 'failed', report.code)
   if (state !== 'ok') return ['pending', report.code ?? state, message ?? state]
   if (report.isReady === true) return ['ready']
   const reason = message === undefined ? 'not ready' : `not ready: ${message}`
