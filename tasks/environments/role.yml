@@ -5,6 +5,7 @@ selftest: {rows: [environments], timeout: 60m}
 remove: remove.yml
 controller: cluster-os-env
 controller_unit: cluster-os-environments.service
+follows: [environments]
 hooks: {backup: hooks/backup}
 
 commands:

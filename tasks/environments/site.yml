@@ -1,5 +1,5 @@
-# Conda environments on every node: docs/operate/software.md. The playbook writes the list of
-# environments. The controller builds and mounts them, so that no long work holds the node's lock.
+# Conda environments on every node: docs/operate/software.md. The playbook writes the settings.
+# The controller builds and mounts the environments, so that no long work holds the node's lock.
 - name: Environments
   hosts: all
   become: true

@@ -156,6 +156,7 @@
     mode: '0644'
   when: slurm_is_cluster
 
+# Empty unless it has a template: the agent gives any other to the controller.
 - name: Give the controller the timetable
   copy: {dest: /etc/slurm/timetable-v2.json, content: "{{ role_settings.slurm_timetable | to_json }}\n", mode: '0644'}
   when: slurm_is_cluster

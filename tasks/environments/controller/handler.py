@@ -21,7 +21,7 @@ from cluster_os.progress import size_text
 from cluster_os.system import Failure, Refusal
 from cluster_os.wire import uid_of
 
-from . import agent, own, sharing, stick
+from . import agent, own, sharing, stick, wanted
 from .build_limits import has_expired
 from .cluster import Cluster, Peer
 from .common import ANY_PLATFORM, PLATFORM, RUN, STATE, VERSION
@@ -191,9 +191,8 @@ class Handler:
 
     def _read_state(self) -> tuple[Cluster, list[Peer], Records]:
         """All nodes are among the peers, this one too."""
-        wanted = json.loads((STATE / "wanted.json").read_text())
         members = self._members = agent.read_members(self._members)
-        cluster = Cluster(wanted, members, self._reports)
+        cluster = Cluster(wanted.read(), members, self._reports)
         with own.stored_records() as records:
             cluster.update(records)
         return cluster, cluster.members, own.existing(records, own.cluster_users())

@@ -13,7 +13,19 @@ from cluster_os.controller import Controller
 from cluster_os.system import ACCOUNTS, Failure, Waiting, read_json, write_file
 from cluster_os.view import Values, View
 
-from . import agent, cpu, cuda, data_sets, earlier_jobs, install, own, report, sharing, stick
+from . import (
+    agent,
+    cpu,
+    cuda,
+    data_sets,
+    earlier_jobs,
+    install,
+    own,
+    report,
+    sharing,
+    stick,
+    wanted,
+)
 from .builder import Builder
 from .cluster import INSTALLED, OF_ROLE, RECIPES, Cluster, Version
 from .common import ENVS, PLATFORM, RESTORED, RUN, STATE
@@ -22,7 +34,6 @@ from .image import OF_DATA, is_background
 from .old_versions import OldVersions
 from .own_builder import USERS, remove_tree
 
-WANTED = STATE / "wanted.json"
 BUSY_S, IDLE_S = 1, 15
 # While nothing has changed, the files and mounts are checked this often.
 CHECK_S = 900
@@ -70,11 +81,13 @@ class Service(Controller):
         os.umask(0o022)
         signal.signal(signal.SIGHUP, signal.SIG_IGN)
         address = os.environ.pop("NOTIFY_SOCKET", "")
+        if wanted.SETTINGS.exists():
+            wanted.EARLIER.unlink(missing_ok=True)
         # At boot, jobs need their environments before the agent has a view.
         for key, image in self.images.items():
             if key not in self.dropped and not install.method_of(key):
                 with suppress(Failure, OSError):
-                    install.install(key, Path(read_json(WANTED)["artifacts"]) / image)
+                    install.install(key, Path(wanted.settings()["artifacts"]) / image)
         if address:
             with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
                 notify.sendto(b"READY=1", address.replace("@", "\0", 1))
@@ -90,13 +103,21 @@ class Service(Controller):
 
     def step(self, view: View) -> bool:
         """True while something is in progress."""
-        wanted, members = WANTED.read_bytes(), agent.members_of(view)
+        listed, members = wanted.read(view), agent.members_of(view)
         groups = {"all", *(name for name, ids in view.groups.items() if view.me.id in ids)}
         self.fit.level, lowest = view.me.cpu_level, cpu.lowest(view)
-        seen = (wanted, members, groups, local_changes(), view.revision, self.fit.level, lowest)
+        seen = (
+            json.dumps(listed),
+            members,
+            groups,
+            local_changes(),
+            view.revision,
+            self.fit.level,
+            lowest,
+        )
         if self.converged and self.converged[0] == seen and time.monotonic() < self.converged[1]:
             return False
-        cluster = Cluster(json.loads(wanted), members, self.reports)
+        cluster = Cluster(listed, members, self.reports)
         with own.stored_records() as records:
             cluster.update(records)
         cluster.keep_to(groups)

@@ -3,10 +3,12 @@
 import json
 import os
 import socket
+from contextlib import suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
-from .system import Failure, Waiting
+from .system import Failure, Waiting, read_json, write_file
 
 VERSION = 1
 Values = dict[str, Any]
@@ -80,10 +82,21 @@ class View:
     hooks: dict[str, dict[str, str]] = field(default_factory=dict)
     # With `users: true`. None until the role's present version is applied, after the agent's start.
     users: list[Values] | None = None
+    # The settings under `follows`, unless the playbook gets them. None as for `users`.
+    followed: Values | None = None
     # Changes after each run of the role's playbook on this node.
     revision: int = 0
     # The `turn_request` of this node, once the agent has granted it.
     turn: str = ""
+
+    def keep_followed(self, path: Path) -> Values:
+        """`followed`, which it stores in the file, or else the stored ones, as during a pause."""
+        if self.followed is None:
+            return read_json(path) or {}
+        # They apply on a full disk too.
+        with suppress(OSError):
+            write_file(path, json.dumps(self.followed))
+        return self.followed
 
     def environment(self, name: str, what: str = "its environment") -> str:
         """The folder of the environment role.NAME. Until it is there, the error starts with `what`."""

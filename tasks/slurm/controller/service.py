@@ -89,6 +89,7 @@ class Slurm(Controller):
         self.warning: Values | None = None
         self.absent_since: float | None = None
         self.polled_at = -math.inf
+        self.followed: Values | None = None
         self.marks: dict[str, str] = {}
         self.queue_warnings: list[Values] = []
 
@@ -140,8 +141,8 @@ class Slurm(Controller):
         now = time.monotonic()
         if not slurm.is_leader():
             self.marks, self.queue_warnings, self.queue = {}, [], watch.QueueWatch()
-        elif now - self.polled_at >= POLL_S / 2:
-            self.polled_at = now
+        elif now - self.polled_at >= POLL_S / 2 or view.followed != self.followed:
+            self.polled_at, self.followed = now, view.followed
             with suppress(Failure, OSError):
                 nodes, jobs = slurm.read_nodes(), watch.read_jobs()
                 reporting = [view.nodes.get(each) for each in view.published["slurm"]]

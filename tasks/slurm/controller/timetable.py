@@ -9,7 +9,9 @@ from pathlib import Path
 from cluster_os.system import read_json
 from cluster_os.view import Values, View
 
-# The playbook writes it, with the hours as numbers.
+SETTING = "slurm_timetable"
+# Both have the hours as numbers. The playbook writes the second, of a timetable with a template.
+FOLLOWED = Path("/etc/slurm/followed-v1.json")
 FILE = Path("/etc/slurm/timetable-v2.json")
 # Two weeks hold each weekly gap in full.
 AHEAD_DAYS = 15
@@ -38,11 +40,8 @@ class Period:
 
 
 def read_entries(view: View) -> list[Values]:
-    """Until the playbook has written the file, as during an upgrade, the agent's reading counts."""
-    entries: list[Values] | None = read_json(FILE)
-    if entries is not None:
-        return entries
-    given = view.vars.get("slurm_timetable")
+    """Until a timetable has been applied, as during an upgrade, the newest one counts."""
+    given = view.keep_followed(FOLLOWED).get(SETTING, read_json(FILE) or view.vars.get(SETTING))
     return [e for e in given or [] if isinstance(e, dict) and isinstance(e.get("hours"), dict)]
 
 

@@ -1,12 +1,13 @@
 """The timetable's dates and decisions. test/lab/timetable.test.ts covers what SLURM does with them."""
 
+import json
 import math
 from dataclasses import replace
 from datetime import datetime
-from types import SimpleNamespace
 from zoneinfo import ZoneInfo
 
 import pytest
+from cluster_os.view import Node, View
 
 from ..controller import timetable
 from ..controller.lesson_jobs import Job, changes_for, minutes_of
@@ -55,12 +56,16 @@ def test_a_night_ends_at_its_hour_when_the_clocks_change_in_it(now):
     assert periods_of([night], GROUPS, at(now), ZONE)[0].end == at(now) + 2 * 3600
 
 
-def test_the_agents_reading_counts_until_the_playbook_has_written_the_file(tmp_path, monkeypatch):
-    monkeypatch.setattr(timetable, "FILE", tmp_path / "timetable.json")
-    view = SimpleNamespace(vars={"slurm_timetable": [LESSON, {"hours": "{{ later }}"}]})
+def test_the_last_applied_timetable_counts_or_else_the_newest(tmp_path, monkeypatch):
+    for name in ("FILE", "FOLLOWED"):
+        monkeypatch.setattr(timetable, name, tmp_path / name)
+    newest = {"slurm_timetable": [LESSON, {"hours": "{{ later }}"}]}
+    view = View(Node("a", "pc1", "10.1.0.1"), {}, vars=newest)
     assert read_entries(view) == [LESSON]
-    timetable.FILE.write_text("[]")
+    assert read_entries(replace(view, followed={"slurm_timetable": []})) == []
     assert read_entries(view) == []
+    timetable.FILE.write_text(json.dumps([LESSON, LESSON]))
+    assert read_entries(replace(view, followed={})) == [LESSON, LESSON]
 
 
 def test_a_lesson_is_cut_out_of_closed_hours():

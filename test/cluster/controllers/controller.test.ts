@@ -183,7 +183,7 @@ test('a controller that follows the users gets their hashes, and later roles wai
   const workOf = (version: string) => ({ role: 'web', vars: {}, service, version }) as RoleWork
   startProgram(folder, PROGRAM.replace('"name"', '"seen": view.users[0]["password"], "name"'))
   for (const [version, password] of Object.entries({ 1: 'first', 2: 'second' })) {
-    desired.users = [{ name: 'ann', groups: [], password }]
+    cluster.desired = { ...desired, users: [{ name: 'ann', groups: [], password }] }
     entry.version = version
     assert.equal(controllers.hasFollowed(workOf(version)), false)
     controllers.update([workOf(version)], '1')

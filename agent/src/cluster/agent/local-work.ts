@@ -6,6 +6,7 @@ import { NodeReceipts, type NodeReceiptsPort } from '../reconciler/receipts/node
 import { type LocalView, localData } from '../rollout/inputs.ts'
 import { type Obstacle, obstacleOf } from '../rollout/obstacle.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
+import type { Readiness } from '../rollout/readiness.ts'
 import type { RoleInputs } from './role-inputs.ts'
 
 export interface LocalWorkPort extends Omit<NodeReceiptsPort, 'hasSucceeded'> {
@@ -13,7 +14,7 @@ export interface LocalWorkPort extends Omit<NodeReceiptsPort, 'hasSucceeded'> {
   readonly inputs: Pick<RoleInputs, 'variables' | 'obstacle'>
   readonly works: () => readonly RoleWork[]
   readonly view: () => LocalView
-  readonly isReady: (work: RoleSpec) => boolean
+  readonly readiness: (work: RoleSpec) => Readiness
   readonly hasFollowed: (work: RoleSpec) => boolean
 }
 
@@ -21,6 +22,8 @@ export class LocalWork {
   readonly receipts: NodeReceipts
   readonly #port: LocalWorkPort
   readonly #reports = new Map<string, RoleReport>()
+  /** Roles that were ready, and are at work on a change that needed no play. Nor would one help. */
+  readonly #following = new Set<string>()
 
   constructor(port: LocalWorkPort) {
     this.#port = port
@@ -48,6 +51,7 @@ export class LocalWork {
     const works = this.#port.works()
     const role = works.find((each) => each.role === name)
     if (role) this.receipts.take(this.#withView(role, works, this.#port.view()), progress)
+    this.#following.delete(name)
     this.#port.progress.take(name, progress)
   }
 
@@ -58,8 +62,12 @@ export class LocalWork {
     this.#reports.clear()
     for (const role of works.filter(hasReceipts)) {
       const work = this.#withView(role, works, view)
-      const { report, isCurrent } = this.receipts.update(work, this.#port.isReady(role))
-      if (isCurrent) this.#port.progress.advance(role)
+      const { isReady = false, isOverdue = false } = this.#port.readiness(role)
+      if (isReady || isOverdue) this.#following.delete(role.role)
+      const isFine = isReady || this.#following.has(role.role)
+      const { report, isCurrent } = this.receipts.update(work, isFine)
+      const hasAdvanced = isCurrent && this.#port.progress.advance(role)
+      if (hasAdvanced && isFine) this.#following.add(role.role)
       this.#reports.set(role.role, report)
     }
   }

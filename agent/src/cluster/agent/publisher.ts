@@ -1,8 +1,10 @@
 // Collects what this node's roles, leaders and controllers report, and publishes it when it changes.
 import type { Controllers } from '../controllers/controllers.ts'
 import type { Leaders } from '../leader/leaders.ts'
+import { isUpgrading } from '../node/member-view.ts'
 import type { RoleReport, Targets } from '../node/published.ts'
-import type { RoleWork } from '../reconciler/assignment.ts'
+import { hasReceipts, type RoleWork } from '../reconciler/assignment.ts'
+import { ReportBatch } from '../rollout/batch.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import { targetsOf } from '../rollout/summary.ts'
 import type { Sleep } from '../sleep/sleep.ts'
@@ -11,7 +13,7 @@ import type { LocalWork } from './local-work.ts'
 import type { RoleInputs } from './role-inputs.ts'
 import type { ServicesPort } from './services-port.ts'
 
-interface Sources extends Pick<ServicesPort, 'token' | 'publish' | 'onChange'> {
+interface Sources extends Pick<ServicesPort, 'clock' | 'token' | 'publish' | 'onChange'> {
   readonly cluster: ClusterView
   readonly progress: NodeProgress
   readonly work: LocalWork
@@ -26,9 +28,15 @@ export class Publisher {
   text = ''
   readonly #sources: Sources
   readonly #targets = new Map<string, Targets>()
+  readonly #batch: ReportBatch
 
   constructor(sources: Sources) {
     this.#sources = sources
+    this.#batch = new ReportBatch(sources.clock, sources.onChange)
+  }
+
+  close(): void {
+    this.#batch.close()
   }
 
   /** From a round: the members that the role's playbook is for. */
@@ -56,19 +64,32 @@ export class Publisher {
   }
 
   #reports(works: readonly RoleWork[]): [string, RoleReport][] {
-    const { cluster, progress, work: local, inputs, leaders, controllers, token } = this.#sources
-    const view = cluster.local()
+    const { progress, work: local, inputs, leaders, token } = this.#sources
     const names = new Set([...works.map(({ role }) => role), ...progress.roles()])
-    return [...names].toSorted().map((role) => {
+    return [...this.#progress([...names].toSorted(), works)].map(([role, own]) => {
       const work = works.find((each) => each.role === role)
       const targets = token(role) && this.#targets.get(role)
-      const obstacle = work && local.obstacle(work, works, view)
-      const applied = controllers.report(role, progress.report(role, work))
-      // What is already applied may be ready while the next version waits: `upgrade` reads that.
-      const own = obstacle ? { ...applied, version: work.version ?? '', ...obstacle } : applied
       const full = work ? inputs.report(work, own, works) : own
       const more = { ...local.report(role), ...leaders.report(role) }
       return [role, { ...full, ...more, ...(targets ? { targets } : {}) }]
     })
+  }
+
+  #progress(names: readonly string[], works: readonly RoleWork[]): ReadonlyMap<string, RoleReport> {
+    const { cluster, progress, work: local, controllers } = this.#sources
+    const view = cluster.local()
+    const reports = names.map((role): [string, RoleReport] => {
+      const work = works.find((each) => each.role === role)
+      const obstacle = work && local.obstacle(work, works, view)
+      const applied = controllers.report(role, progress.report(role, work))
+      // What is already applied may be ready while the next version waits: `upgrade` reads that.
+      return [role, obstacle ? { ...applied, version: work.version ?? '', ...obstacle } : applied]
+    })
+    // Without receipts, a coordinator starts its rounds by these reports.
+    const batched = isUpgrading(view.placement.members) ? [] : works.filter(hasReceipts)
+    return this.#batch.next(
+      new Map(reports),
+      batched.map(({ role }) => role),
+    )
   }
 }

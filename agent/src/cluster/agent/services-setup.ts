@@ -26,7 +26,7 @@ import { StoredReceipts } from '../reconciler/receipts/stored-receipts.ts'
 import * as inputs from '../rollout/inputs.ts'
 import { type Preview, previewOf } from '../rollout/preview.ts'
 import { NodeProgress } from '../rollout/progress.ts'
-import { probeByUnit } from '../rollout/readiness.ts'
+import { probeByUnit, type Readiness } from '../rollout/readiness.ts'
 import { type Stamp, stampOf } from '../rollout/recheck.ts'
 import { Removals, removeByUnit } from '../rollout/removal.ts'
 import { roundInputs } from '../rollout/round-inputs.ts'
@@ -134,7 +134,7 @@ export class Services {
       inputs: this.#inputs,
       works: () => this.works(),
       view: () => this.cluster.local(),
-      isReady: (work) => this.isReady(work),
+      readiness: (work) => this.#readiness(work),
       hasFollowed: (work) => this.#controllers.hasFollowed(work),
       cluster: () => ({
         ...this.cluster.placement,
@@ -226,8 +226,11 @@ export class Services {
 
   /** Whether the role is ready on this node. */
   isReady(work: RoleSpec): boolean {
-    const { role } = work
-    return this.#controllers.report(role, this.progress.report(role, work)).isReady === true
+    return this.#readiness(work).isReady === true
+  }
+
+  #readiness(work: RoleSpec): Readiness {
+    return this.#controllers.report(work.role, this.progress.report(work.role, work))
   }
 
   roundInputs(work: RoleWork): unknown {
@@ -274,6 +277,7 @@ export class Services {
     const stopped = this.#leaders
       .close()
       .then(() => (isLeading ? this.publisher.publish(this.works()) : undefined))
+      .finally(() => this.publisher.close())
     this.#isClosed = true
     this.#cancel?.()
     this.#cancelChoices()

@@ -42,6 +42,7 @@ export const SERVICE_KEYS = [
   'controller',
   'controller_unit',
   'servers',
+  'follows',
   'selftest',
   'commands',
   'secrets',
@@ -166,7 +167,7 @@ function readController(fields: Fields, kind: FileKind): Partial<ServiceSpec> {
   const controller = fields.maybe('controller', path)
   const firstOf = (...keys: string[]) => keys.find((key) => fields.maybe(key, () => true))
   if (controller === undefined) {
-    const stray = firstOf('controller_unit', 'servers')
+    const stray = firstOf('controller_unit', 'servers', 'follows')
     if (stray === undefined) return {}
     throw fields.fail(stray, `${stray} needs controller`)
   }
@@ -176,12 +177,17 @@ function readController(fields: Fields, kind: FileKind): Partial<ServiceSpec> {
       hint: 'the controller reports readiness and values, and servers orders restarts',
     })
   }
+  const variable = matching(/^[A-Za-z_]\w*$/, 'the names of variables')
+  const follows = fields.maybe('follows', listOf(MAX_ITEMS, variable))
+  if (follows !== undefined && !fields.maybe('receipts', yesOrNo))
+    throw fields.fail('follows', 'follows needs receipts')
   const service = matching(/^\w[\w.-]{0,200}\.service$/, 'the name of a unit, NAME.service')
   return {
     controller,
     isRerunOnPublish: false,
     ...some('controllerUnit', fields.maybe('controller_unit', service)),
     ...some('servers', fields.maybe('servers', serversOf(kind))),
+    ...some('follows', follows),
   }
 }
 

@@ -22,6 +22,12 @@ export interface ControllerStatus {
   readonly isOutage?: true
 }
 
+/** The parts of a view that are long, and change only with the configuration. */
+export interface Lists {
+  readonly users?: readonly object[]
+  readonly followed?: object | undefined
+}
+
 export interface ChannelPort {
   readonly clock: Clock
   readonly path: string
@@ -41,6 +47,7 @@ export class Channel {
   readonly #clients = new Map<Duplex, string>()
   #controller: Duplex | undefined
   #view = ''
+  #parts: readonly [json: string, Lists | undefined] | undefined
   #isLate = false
   #cancel: () => void = () => undefined
 
@@ -53,8 +60,12 @@ export class Channel {
     this.#awaitStatus()
   }
 
-  send(view: object): void {
-    this.#view = `${JSON.stringify({ version: CONTRACT_VERSION, ...view })}\n`
+  /** `lists` are compared by identity. */
+  send(view: object, lists?: Lists): void {
+    const json = JSON.stringify(view)
+    if (json === this.#parts?.[0] && lists === this.#parts[1]) return
+    this.#parts = [json, lists]
+    this.#view = `${JSON.stringify({ version: CONTRACT_VERSION, ...view, ...lists })}\n`
     for (const client of this.#clients.keys()) this.#flush(client)
   }
 

@@ -2,7 +2,7 @@
 import { brief } from '../node/published.ts'
 import { Cached } from '../placement/stored.ts'
 import type { Readiness } from '../rollout/readiness.ts'
-import { Channel, type ChannelPort } from './channel.ts'
+import { Channel, type ChannelPort, type Lists } from './channel.ts'
 import type { ControllerUnit, Units } from './unit.ts'
 
 export interface ControllerPort extends ChannelPort {
@@ -45,9 +45,9 @@ export class Controller {
   }
 
   /** `version` is the role's version, given only if its last run here succeeded. */
-  send(view: object, version = this.#applied.version): void {
+  send(view: object, version = this.#applied.version, lists?: Lists): void {
     if (version !== this.#applied.version) this.#applied = { version, revision: ++this.#revision }
-    this.#channel.send({ ...view, revision: this.#revision })
+    this.#channel.send({ ...view, revision: this.#revision }, lists)
   }
 
   /** The playbook has run, and may have written new settings. */
@@ -64,8 +64,9 @@ export class Controller {
       return { isReady: false, isOverdue: true, message }
     }
     const isCurrent = this.#started.value.launch?.files === this.#launch?.files
-    if (!isCurrent || status === undefined || status.revision < this.#applied.revision) {
-      return { isReady: false, message: 'starting' }
+    if (!isCurrent || status === undefined) return { isReady: false, message: 'starting' }
+    if (status.revision < this.#applied.revision) {
+      return { isReady: false, message: 'applying the change' }
     }
     const { state, message, isOutage } = status
     if (state === 'ready') return { isReady: true }

@@ -1,6 +1,6 @@
 // The controllers of this node's roles, and the view that each gets: docs/extend/services.md.
 import { dirname, join } from 'node:path'
-import type { Settings } from '../../engine/settings/declaration.ts'
+import type { Desired } from '../config/document.ts'
 import { tunnelHosts } from '../node/live-inventory.ts'
 import type { RoleReport } from '../node/published.ts'
 import { tiersOf } from '../placement/tiers.ts'
@@ -9,6 +9,7 @@ import { builtInSettings, viewVars } from '../role-settings/view-vars.ts'
 import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import type { PublishedValues } from '../rollout/values.ts'
+import type { Lists } from './channel.ts'
 import { Controller } from './controller.ts'
 import { type Observed, Servers, type ServersPort, type ServersView } from './servers.ts'
 import { Turns } from './turns.ts'
@@ -23,15 +24,23 @@ export interface ControllersPort extends Omit<ServersPort, 'file'> {
   readonly isOn: (role: string) => boolean
 }
 
+function listsOf({ service, followed }: RoleWork, cluster: LocalView): Lists {
+  if (service?.hasUsers !== true) return { followed }
+  if (service.followsUsers) return { followed, users: usersOf(cluster) }
+  const users = usersOf(cluster).map((user) => {
+    const { name, uid, former_uids, groups, email, student_number, expires } = user
+    return { name, uid, former_uids, groups, email, student_number, expires }
+  })
+  return { followed, users }
+}
+
 export class Controllers {
   readonly #port: ControllersPort
   readonly #running = new Map<string, Controller>()
-  /** By role: the users of the version that was last applied here, so `after` and pauses hold. */
-  readonly #users = new Map<string, ReturnType<typeof usersOf>>()
+  /** By role: those of the version that was last applied here, so `after` and pauses hold. */
+  readonly #lists = new Map<string, { readonly of: Desired; readonly lists: Lists }>()
   readonly #stopping = new Set<string>()
   readonly #servers = new Map<string, Servers>()
-  /** By role. An upgrade restarts the agent. */
-  readonly #settings = new Map<string, Settings>()
   readonly #turns = new Map<string, Turns>()
 
   constructor(port: ControllersPort) {
@@ -53,7 +62,8 @@ export class Controllers {
       const { role, bundle, service: { controller: program, controllerUnit } = {} } = work
       if (program === undefined || this.#stopping.has(role)) continue
       cluster ??= this.#port.view()
-      const vars = this.#varsOf(work, dirname(program))
+      const settings = bundle === undefined ? builtInSettings(dirname(program)) : {}
+      const vars = { ...viewVars(work.vars, settings), ...work.followed }
       const view = { ...this.#viewOf({ ...work, vars }, cluster), hooks }
       const { hasSucceeded, state, version } = this.#port.progress.of(role) ?? {}
       if (hasSucceeded !== true) continue
@@ -61,7 +71,7 @@ export class Controllers {
       const name = controllerUnit ?? `cluster-os-controller-${role}.service`
       const controller = this.#running.get(role) ?? this.#add(role)
       controller.run({ role, name, program, files: bundle ?? builtIn }, applied === work.version)
-      controller.send({ ...view, users: this.#usersOf(work, applied, cluster) }, applied)
+      controller.send(view, applied, this.#listsOf(work, applied, cluster))
     }
   }
 
@@ -93,13 +103,6 @@ export class Controllers {
   close(): void {
     for (const controller of this.#running.values()) void controller.close()
     for (const servers of this.#servers.values()) servers.close()
-  }
-
-  #varsOf({ role, bundle, vars }: RoleWork, folder: string): RoleWork['vars'] {
-    if (bundle !== undefined) return vars
-    const settings = this.#settings.get(role) ?? builtInSettings(folder)
-    this.#settings.set(role, settings)
-    return viewVars(vars, settings)
   }
 
   #viewOf(work: RoleWork, cluster: LocalView): object {
@@ -141,14 +144,11 @@ export class Controllers {
     }
   }
 
-  #usersOf({ role, service, version }: RoleWork, applied: string | undefined, cluster: LocalView) {
-    if (service?.hasUsers !== true) return undefined
-    if (applied === version) this.#users.set(role, usersOf(cluster))
-    if (service.followsUsers) return this.#users.get(role)
-    return this.#users.get(role)?.map((user) => {
-      const { name, uid, former_uids, groups, email, student_number, expires } = user
-      return { name, uid, former_uids, groups, email, student_number, expires }
-    })
+  #listsOf(work: RoleWork, applied: string | undefined, cluster: LocalView): Lists | undefined {
+    const { role, version } = work
+    if (applied === version && this.#lists.get(role)?.of !== cluster.desired)
+      this.#lists.set(role, { of: cluster.desired, lists: listsOf(work, cluster) })
+    return this.#lists.get(role)?.lists
   }
 
   /** Also on a node that does not run the role: it may be the coordinator. */

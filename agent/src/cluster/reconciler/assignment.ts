@@ -5,6 +5,7 @@ import type { InstalledRole } from '../bundles/builtin.ts'
 import type { Desired, DesiredRole } from '../config/document.ts'
 import type { Role } from '../election/types.ts'
 import type { NodeId } from '../protocol/encoding/node-id.ts'
+import { splitFollowed } from '../role-settings/followed.ts'
 import { BUILT_IN, MESH, SHARED_FOLDER } from '../services/builtin-roles.ts'
 import type { ServiceSpec } from '../services/service-keys.ts'
 import type { Secrecy } from './role-secrets.ts'
@@ -31,6 +32,8 @@ export interface RoleSpec {
   /** Version of the configuration; 0 before the first. */
   readonly config: number
   readonly vars: Readonly<Record<string, unknown>>
+  /** The settings that only the controller gets. They are not among `vars`. */
+  readonly followed?: Readonly<Record<string, unknown>>
   /** The end of a pause, in milliseconds since 1970. */
   readonly pausedUntilMs?: number
   /** The service keys of role.yml, with the configuration's overrides. */
@@ -122,8 +125,16 @@ export function roleWorks(
     if (files === undefined) return []
     const { name: role, pausedUntilMs = 0 } = entry
     const paused = pausedUntilMs > able.nowMs ? { pausedUntilMs } : {}
-    return [{ role, config, vars: { ...desired.vars, ...entry.vars }, ...paused, ...files }]
+    return [{ role, config, ...varsOf(entry, desired, files), ...paused, ...files }]
   })
+}
+
+const SPLIT = new WeakMap<DesiredRole, ReturnType<typeof splitFollowed>>()
+
+function varsOf(entry: DesiredRole, desired: Desired, files: Files) {
+  const vars = { ...desired.vars, ...entry.vars }
+  if (files.service?.follows === undefined) return { vars }
+  return SPLIT.getOrInsertComputed(entry, () => splitFollowed(vars, files))
 }
 
 /** Includes roles whose bundle is still being fetched, so that they keep their coordinator. */

@@ -12,11 +12,16 @@ import { readTextIfThere } from '../../shared/sys/files.ts'
 type Vars = Readonly<Record<string, unknown>>
 type Specs = { argument_specs?: { main: { options: Settings } } }
 
+/** By folder. An upgrade restarts the agent. */
+const read = new Map<string, Settings>()
+
 /** Without parseSettings, which would keep zod in the agent's memory. Tests check these files. */
 export function builtInSettings(folder: string): Settings {
-  const file = join(folder, SPECS_FILE)
-  const specs = readSpecs(readTextIfThere(file) ?? '', file) as Specs
-  return completeAll(specs.argument_specs?.main.options ?? {})
+  return read.getOrInsertComputed(folder, () => {
+    const file = join(folder, SPECS_FILE)
+    const specs = readSpecs(readTextIfThere(file) ?? '', file) as Specs
+    return completeAll(specs.argument_specs?.main.options ?? {})
+  })
 }
 
 const completeAll = (settings: Settings): Settings =>

@@ -30,7 +30,8 @@ export function opener({ users = [] }: Desired, secret: Uint8Array): Open {
 
 /** `program`: digest of the package's playbooks, for a built-in role. */
 export function versionOf(work: RoleSpec, desired: Desired, program: string): string {
-  const { role, bundle = program, vars, service } = work
+  const { role, bundle = program, followed, service } = work
+  const vars = { ...work.vars, ...followed }
   const { group, leaderGroup, failoverAfterMs, secrets, artifacts } = desired.roles.get(role) ?? {}
   const users = service?.hasUsers === true ? desired.users : undefined
   const all = [bundle, vars, group, leaderGroup, failoverAfterMs, secrets, desired.groups, users]
@@ -57,7 +58,8 @@ export function cachedVersionOf(work: RoleSpec, desired: Desired, program: strin
 /** The sealed values of a role that this cluster cannot open, in words. */
 export function unopened(work: RoleSpec, desired: Desired, open: Open): string[] {
   const secrets = Object.entries(desired.roles.get(work.role)?.secrets ?? {})
-  const users = work.service?.hasUsers === true ? (desired.users ?? []) : []
+  const all = work.service?.hasUsers === true ? (desired.users ?? []) : []
+  const users = all.filter(({ password }) => password !== undefined)
   const sealed = [
     ...secrets.map(([name, value]) => [`the secret ${name}`, value] as const),
     ...users.map(({ name, password }) => [`the password of ${name}`, password] as const),

@@ -1,4 +1,5 @@
 // What this node would run under a configuration that is not signed yet. Nothing is stored.
+import { isDeepStrictEqual } from 'node:util'
 import { randomBuffer } from '../../shared/sys/random.ts'
 import { type Desired, makeRole } from '../config/document.ts'
 import { isInGroup } from '../placement/groups.ts'
@@ -15,7 +16,7 @@ import { type LocalView, localData, sharedData, unopened, versionOf } from './in
 
 /** A playbook to check, the reason why it would fail, or the reason why it cannot be checked. */
 export type PreviewStep = { readonly title: string } & (
-  | { readonly work: Work }
+  | { readonly work: Work; readonly followed?: readonly string[] }
   | { readonly failure: string }
   | { readonly unchecked: string }
 )
@@ -67,7 +68,7 @@ export function previewOf(active: LocalView, next: LocalView, port: PreviewPort)
       const [sealed] = unopened(work, desired, next.open)
       if (sealed) return [{ title, failure: `${sealed} was not sealed for this cluster` }]
       return Object.values(entry.artifacts ?? {}).every((each) => port.inputs.artifacts.has(each))
-        ? [{ title, work }]
+        ? [{ title, work, followed: changedFollowed(work, before) }]
         : [{ title, unchecked: "this node does not have the role's artifacts yet" }]
     },
   )
@@ -83,6 +84,12 @@ export function previewOf(active: LocalView, next: LocalView, port: PreviewPort)
     ),
   ]
   return { members, groups, roles: after.map(({ role }) => ({ role })), steps, hidden }
+}
+
+/** The names of the followed settings that differ from the active ones. */
+function changedFollowed({ role, followed = {} }: Work, active: readonly Work[]): string[] {
+  const before = active.find((each) => each.role === role)?.followed ?? followed
+  return Object.keys(followed).filter((name) => !isDeepStrictEqual(followed[name], before[name]))
 }
 
 const fingerprint = (work: Work, { desired, placement }: LocalView): string =>

@@ -120,6 +120,8 @@ export interface ServiceSpec {
   readonly hasUsers: boolean
   /** The controller applies a change of the users, with their keys and hashes, and no play does. */
   readonly followsUsers?: true
+  /** The names of settings that the controller applies, and no play. */
+  readonly follows?: readonly string[]
 }
 
 export const SECRET_NAME = /^[a-z][a-z0-9_]{0,31}$/

@@ -11,7 +11,7 @@ import { type AskFlags, askOnce } from '../../client/control-client.ts'
 import { addMembers } from '../../node/live-inventory.ts'
 import type { Preview } from '../../rollout/preview.ts'
 import type { Work } from '../assignment.ts'
-import type { ApplyEvent } from '../reports/member-report.ts'
+import { type ApplyEvent, WOULD_CHANGE } from '../reports/member-report.ts'
 import { Convergence, playsOf } from './converge.ts'
 
 export async function previewCommand(flags: AskFlags, context: CommandContext): Promise<number> {
@@ -35,6 +35,10 @@ export async function checkSteps(preview: Preview, context: CommandContext): Pro
   for (const step of preview.steps) {
     const say = (event: ApplyEvent): void =>
       context.write(`${step.title}\t${JSON.stringify(event)}\n`)
+    for (const name of ('work' in step && step.followed) || []) {
+      say({ event: 'task', task: `Give the controller the new ${name}`, status: WOULD_CHANGE })
+      say({ event: 'settled', did: 'looked', changed: 1, unknown: 0, ok: 0 })
+    }
     try {
       if ('work' in step) await checkRole(step.work, preview, say, context)
       else if ('failure' in step) say(failed(step.failure))
