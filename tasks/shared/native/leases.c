@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -14,6 +15,8 @@
 #define LEASE_MS 250
 // A name that has been evicted counts as a folder, so this size affects only speed.
 #define FILE_SLOTS 4096
+// Begins the name of a folder that is made to be moved into place. No other folder gets that name.
+#define STAGED ".cluster-os-staged-"
 
 // The role's folder in /run. Without it the mount neither caches nor waits.
 static int run_folder = -1;
@@ -56,8 +59,9 @@ void leases_note(struct request *request) {
     uint64_t name = hash_name(request->header.nodeid, request->text);
     if (files[name % FILE_SLOTS] == name) files[name % FILE_SLOTS] = 0;
   } else if (opcode == FUSE_RENAME) {
-    uint64_t name = hash_name(request->header.nodeid, request->text + sizeof(struct fuse_rename_in));
-    request->is_risky = files[name % FILE_SLOTS] != name;
+    const char *old = request->text + sizeof(struct fuse_rename_in);
+    uint64_t name = hash_name(request->header.nodeid, old);
+    request->is_risky = files[name % FILE_SLOTS] != name && strncmp(old, STAGED, strlen(STAGED));
   } else if (opcode == FUSE_RENAME2) {
     request->is_risky = true;
   } else if (opcode == FUSE_SETATTR) {
