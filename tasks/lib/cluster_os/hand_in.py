@@ -183,7 +183,8 @@ class Walk:
             before = os.fsencode(f"{self.work.digest}\0{path}\0")
             self.work.digest = hashlib.sha256(before + content).hexdigest()
         if to:
-            to.parent.mkdir(parents=True, exist_ok=True)
+            if len(path.parts) == 1:
+                to.parent.mkdir(parents=True, exist_ok=True)
             to.write_bytes(content)
         self.work.files += 1
         self.work.size_bytes += size
@@ -197,21 +198,24 @@ def read_work(
     to: Path | None = None,
     ignored: Collection[str] = (),
     with_digest: bool = False,
+    is_exact: bool = False,
 ) -> list[Work]:
     """The entries of a hand-in folder that are `prefix`, `prefix.*` or `prefix+*`; by default all.
 
     With `to`, a folder that no student can write, they are also copied into it. A hand-in folder
-    that cannot be read gives one entry with no name.
+    that cannot be read gives one entry with no name. With `is_exact`, only `prefix` itself counts,
+    and `to` is the path of its copy.
     """
     found = []
     try:
         with opened(folder, uid) as fd:
             walk = Walk(Work(""), uid, with_digest=True)
             for name in (each for each in names_in(fd) if each not in ignored):
-                if prefix in ("", name) or name.startswith((f"{prefix}.", f"{prefix}+")):
+                is_similar = not prefix or name.startswith((f"{prefix}.", f"{prefix}+"))
+                if name == prefix or (is_similar and not is_exact):
                     work = Work(printable(name))
                     walk = replace(walk, work=work) if to else Walk(work, uid, with_digest)
-                    walk.visit(fd, Path(name), to / name if to else None)
+                    walk.visit(fd, Path(name), to / name if to and not is_exact else to)
                     found.append(work)
     except Skipped as reason:
         return [Work("", skipped=[f"the hand-in folder: {reason}"])]

@@ -74,22 +74,28 @@ def submissions_in(folder: Path, name: str = "") -> list[Submission]:
 
 
 def work_of(
-    course: str, student: pwd.struct_passwd, prefix: str = "", to: Path | None = None
+    course: str,
+    student: pwd.struct_passwd,
+    prefix: str = "",
+    to: Path | None = None,
+    is_exact: bool = False,
 ) -> list[Work]:
     """As `read_work`, for the student's hand-in folder and submissions together."""
     folder, name = hand_in.folder_of(course, student.pw_name), prefix.partition("+")[0]
     found = []
     for each in submissions_in(folder_for(course, student), name):
-        if prefix not in (name, each.path.name):
+        if prefix != each.path.name and (is_exact or prefix != name):
             continue
         work = Work(each.path.name, len(each.sizes), sum(each.sizes.values()))
         if to:
-            work, *_ = hand_in.read_work(each.path.parent, OWNER, each.path.name, to)
+            work, *_ = hand_in.read_work(
+                each.path.parent, OWNER, each.path.name, to, is_exact=is_exact
+            )
         work.changed_s, work.receipt = each.at.timestamp(), each.receipt()
         found.append(work)
     # A student could give a folder of their own the name of a submission.
     taken = {each.name for each in found}
-    copied_in = hand_in.read_work(folder, student.pw_uid, prefix, to, taken)
+    copied_in = hand_in.read_work(folder, student.pw_uid, prefix, to, taken, is_exact=is_exact)
     work_times.apply(copied_in, folder, student.pw_uid, folder_for(course, student))
     return copied_in + found
 

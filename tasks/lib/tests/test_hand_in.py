@@ -22,6 +22,12 @@ def collect(week: Path) -> tuple[list[Work], list[str]]:
     return found, sorted(each.name for each in to.rglob("*") if not each.is_dir())
 
 
+def test_one_entry_is_copied_under_another_name(week, tmp_path):
+    week.with_name("week1+later").mkdir()
+    [work] = read_work(week.parent, os.getuid(), "week1", tmp_path / "copy", is_exact=True)
+    assert (work.name, os.listdir(tmp_path / "copy")) == ("week1", ["Lösung 1.txt"])
+
+
 def sparse(path: Path, size: int) -> None:
     path.touch()
     os.truncate(path, size)

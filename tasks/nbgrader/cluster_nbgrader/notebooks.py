@@ -4,6 +4,7 @@ import filecmp
 import os
 import shutil
 from collections.abc import Iterable
+from contextlib import suppress
 from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
@@ -34,6 +35,9 @@ def files_in(folder: Path, ignored: Iterable[str]) -> list[str]:
 
 def put(target: Path, content: bytes) -> None:
     """A student's file or folder may be in the way."""
+    with suppress(FileNotFoundError, NotADirectoryError, IsADirectoryError):
+        target.write_bytes(content)
+        return
     for each in (e for e in target.parents if e.is_file()):
         each.unlink()
     if target.is_dir():
@@ -46,8 +50,11 @@ def copy_files(source: Path, names: Iterable[str], target: Path) -> Path:
     """Without their modes, so that every teacher can move the copy."""
     target.mkdir(parents=True, exist_ok=True)
     for name in names:
-        (target / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(source / name, target / name)
+        if "/" in name:
+            (target / name).parent.mkdir(parents=True, exist_ok=True)
+        # shutil.copyfile would look each file up several times.
+        with (source / name).open("rb") as original, (target / name).open("wb") as copy:
+            shutil.copyfileobj(original, copy)
     return target
 
 

@@ -5,6 +5,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+# Renaming a folder waits until no node has its name cached, unless that begins so: decision 0036.
+STAGED = ".cluster-os-staged-"
+
 
 @contextmanager
 def scratch_folder(root: str) -> Iterator[Path]:

@@ -16,6 +16,7 @@ import sys
 import warnings
 from contextlib import contextmanager, redirect_stderr
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from zoneinfo import ZoneInfo
@@ -34,6 +35,7 @@ teacher, long_work, command, student, *_ = (
     importlib.import_module(f"cluster_nbgrader.{each}") for each in MODULES
 )
 jobs = importlib.import_module("cluster_nbgrader.grading.jobs")
+tasks = importlib.import_module("cluster_nbgrader.grading.tasks")
 transaction = importlib.import_module("cluster_nbgrader.book.transaction")
 
 STUDENTS = ["lise", "max", "otto"]
@@ -95,20 +97,27 @@ def in_child(work):
         os._exit(code)
 
 
-def run_jobs(self, *_):
+@contextmanager
+def run_here(self):
+    request, log, result = (self.folder / each for each in ("request", "log", "result"))
+
     def run(task):
-        os.chdir(task.with_suffix(".files"))
+        os.chdir(task.folder)
         sys.path.insert(0, os.getcwd())
         warnings.simplefilter("always")
         warnings.showwarning = lambda *about: sys.stderr.write(warnings.formatwarning(*about[:4]))
         names = {}
-        with task.with_suffix(".result").open("w", buffering=1) as result:
-            print([], file=result)
-            for source in json.loads(task.with_suffix(".request").read_text())["sources"]:
-                print(json.dumps(outputs_of(source, names)), file=result)
+        with result.open("w", buffering=1) as file:
+            print([], file=file)
+            for source in json.loads(request.read_text())["sources"]:
+                print(json.dumps(outputs_of(source, names)), file=file)
 
-    for number in range(self.count):
-        in_child(lambda number=number: run(self.folder / str(number)))
+    log.touch()
+    for number in tasks.claimed_by("1_0", self.folder / tasks.CLAIMS, len(self.tasks)):
+        tasks.copy_request(self.folder, task := self.tasks[number], request)
+        in_child(partial(run, task))
+        tasks.finish(self.folder / tasks.CLAIMS / str(number), "1_0", log, result)
+    yield
 
 
 class Course:
@@ -226,7 +235,8 @@ def new_course():
         patch.setattr(submissions, "OWNER", os.getuid())
         patch.setattr(submissions, "SOCKET", Path(top, "none"))
         patch.setattr(times, "local_zone", lambda: ZoneInfo("Europe/Berlin"))
-        patch.setattr(jobs.GradingJobs, "run", run_jobs)
+        patch.setattr(jobs.GradingJobs, "submitted", run_here)
+        patch.setattr(jobs.GradingJobs, "cancel_spare_jobs", lambda _: None)
         # It starts a program that takes a second.
         patch.setattr(transaction.api, "get_alembic_version", lambda: "e43177bfe90b")
         patch.setenv("HOME", top)

@@ -160,11 +160,11 @@ def test_a_teachers_own_lines_for_solutions_work(course):
 
 
 def test_a_full_queue_does_not_hold_up_a_release(course, monkeypatch):
-    def stay_queued(self, _):
-        with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as sbatch:
-            self.wait(sbatch, 0)
+    def stay_queued(_):
+        return subprocess.Popen(["cat"], stdin=subprocess.PIPE)
 
-    monkeypatch.setattr(jobs.GradingJobs, "run", stay_queued)
+    monkeypatch.setattr(jobs.GradingJobs, "submitted", stay_queued)
+    monkeypatch.setattr("cluster_nbgrader.release.trial.PATIENCE_S", 0)
     course.write()
     assert "could not be graded: no node has room" in course.do("release")
     assert (course.outbound / "ps1/p.ipynb").is_file()

@@ -14,7 +14,7 @@ c.Exchange.root = '${LOCAL}/exchange'
 c.Execute.kernel_name = 'python3'`
 const RELEASE = `mkdir -p source; cp -r ${GUIDE}/source/ps1 source; chmod -R u+w source
   nbgrader generate_assignment ps1; nbgrader release_assignment ps1`
-const GRADE = `rm -rf submitted autograded; nbgrader collect ps1; nbgrader autograde ps1
+const GRADE = `nbgrader collect ps1; nbgrader autograde ps1
   test $(ls autograded/*/ps1/*.ipynb | wc -l) = 60`
 
 const lab = new ServicesLab()
@@ -33,8 +33,10 @@ async function prepare(): Promise<void> {
   }
 }
 
-const grade = (place: string): Promise<number> =>
-  timed(lab.node, `runuser -l marie -c ${quoteWord(`set -e; ${place}; ${GRADE}`)}`)
+async function grade(place: string): Promise<number> {
+  await lab.as('marie', `${place}; rm -rf submitted autograded`)
+  return timed(lab.node, `runuser -l marie -c ${quoteWord(`set -e; ${place}; ${GRADE}`)}`)
+}
 
 try {
   await lab.start('users,shared,slurm,environments')
@@ -44,7 +46,7 @@ try {
       title: 'collect and grade 30 submissions',
       peer: 'plain nbgrader on a local disk',
       unit: 's',
-      target: 1,
+      target: 0.5,
       prepare,
       measure: async () => [await grade(`cd ${ROOT}`), await grade(PLAIN)],
     },

@@ -30,11 +30,27 @@ export const RELEASE = `${WRITE_SOURCE}; nbgrader generate_assignment ps1; nbgra
 
 const PRYING = `import glob, os, socket
 paths = ['${TEACHERS}/gradebook.db', '${TEACHERS}/submitted/lise', '${PHYSICS}/hand-in/lise',
-    '/shared/home/ada', '/run/*', '/files/../../lise']
+    '/shared/home/ada', '/run/*', '/files/../../lise', '${TEACHERS}/tmp_*', '/tmp/result']
 seen = [e for path in paths for root in ('', '/proc/*/root') for e in glob.glob(root + path)]
 seen += [e for e in ('/', '/files', '/request') if os.access(e, os.W_OK)]
 seen += [name for _, name in socket.if_nameindex() if name.startswith(('eth', 'cos'))]
 print('seen:', seen, os.environ.get('TOKEN'))`
+/** It looks for what the notebook before it has left, and for the worker's rights and files. */
+const UNTIDY = `import builtins, ctypes, glob, os, socket, stat, subprocess
+libc, sets = ctypes.CDLL(None), (ctypes.c_uint32 * 6)()
+libc.capget((ctypes.c_uint32 * 2)(0x20080522), sets)
+def is_file(number):
+    try: return stat.S_IFMT(os.fstat(number).st_mode) in (stat.S_IFREG, stat.S_IFDIR)
+    except OSError: return False
+found = glob.glob('/tmp/left') + glob.glob('/dev/shm/left') + list(filter(None, sets))
+found += ['file'] * any(map(is_file, range(256))) + ['module'] * hasattr(builtins, 'left')
+found += ['port'] * (socket.socket().connect_ex(('127.0.0.1', 4567)) == 0)
+found += ['memory'] * (libc.shmget(4567, 1, 0) >= 0)
+print('found:', found, 'parent:', os.getppid())
+builtins.left = open('/tmp/left', 'w'), open('/dev/shm/left', 'w'), libc.shmget(4567, 1, 0o1600)
+server = socket.create_server(('127.0.0.1', 4567))
+subprocess.Popen(['sleep', '4567'], pass_fds=[server.fileno()], start_new_session=True)
+${RIGHT}`
 const ENDLESS = 'import time\nwhile True: time.sleep(1)'
 
 /** It also tags the tests, which would make nbgrader itself skip them and give full marks. */
@@ -134,7 +150,7 @@ export function gradingTests(test: Suite, lab: CourseLab): void {
     await lab.as('ada', `rm ${TEACHERS}/nbgrader_config.py`)
     assert.match(shown, /ps1, sam: 0 of 3, not marked yet, .*crashed or reached a limit/)
     assert.match(await marks(lab), /sam 0.0/)
-    await lab.as('ada', "while pgrep -u ada -f '[i]pykernel_launcher'; do sleep 1; done")
+    await lab.as('ada', "while pgrep -u ada -f '[g]rading/forks.py'; do sleep 1; done")
   })
 
   test('nbgrader: students read their own feedback only', async () => {
@@ -181,6 +197,25 @@ export function regradingTests(test: Suite, lab: CourseLab): void {
     const csv = await lab.as('emmy', `cd algebra-shared/teachers; ${grade}`)
     assert.match(csv, /^ps2,.*,olga,.*,3\.0,3\.0,0/m)
     assert.match(await lab.as('emmy', 'squeue --me -t all -o %f'), /env_demo/)
+  })
+
+  test("nbgrader: of two notebooks in one job, the second finds nothing of the first's", async () => {
+    for (const each of ['lise', 'olga'])
+      await lab.as(each, submit(UNTIDY, 'true', 'algebra', 'ps2'))
+    const script = `cd algebra-shared/teachers; nbgrader collect ps2 --update
+      nbgrader autograde ps2 --GradingJobs.sbatch_options=--exclusive
+      grep -ho '"found: .*' autograded/*/ps2/p.ipynb; ! pgrep -f '^sleep 4567'`
+    // A forked kernel's parent is outside the sandbox.
+    assert.equal((await lab.as('emmy', script)).match(/found: \[\] parent: 0/g)?.length, 2)
+  })
+
+  test('nbgrader: a job that is requeued runs its notebook again', async () => {
+    const script = `nbgrader autograde ps1 --student sam --force 2>&1 &
+      until job=$(grep -sohE '[0-9]+_0' ${TEACHERS}/tmp_*/claims/0); do kill -0 $!; sleep 1; done
+      scontrol requeue $job
+      until squeue -h -j $job -t pending | grep -q .; do kill -0 $!; sleep 1; done
+      scontrol update JobId=$job StartTime=now; wait $!`
+    assert.match(await lab.as('ada', script), /sam: 0 of 3, .*timed out[^]*Graded 1 of 1/)
   })
 
   test('nbgrader: Ctrl-C cancels the jobs', async () => {

@@ -19,6 +19,7 @@ from typing import Any
 from cluster_os.system import Failure
 from nbgrader.api import Base
 
+from ..scratch import STAGED
 from .facts import FACTS, HISTORY
 from .transaction import Book, opened
 
@@ -94,16 +95,16 @@ class Change:
         for each in (e for e in (first, second) if not e.startswith(KEPT)):
             self.book.facts.put(self.token, "path", each)
 
-    def kept_path(self) -> Path:
+    def kept_path(self, prefix: str = "") -> Path:
         (folder := Path(self.book.coursedir.root, KEPT)).mkdir(exist_ok=True)
-        return folder / f"{self.token}-{len(self.moves)}"
+        return folder / f"{prefix}{self.token}-{len(self.moves)}"
 
     def replace(self, target: Path, new: Path | None) -> None:
         """Takes `new`, a file or folder in a scratch folder. None only removes the target."""
         if target.exists():
             self.move(target, self.kept_path())
         if new:
-            self.move(new.rename(self.kept_path()), target)
+            self.move(new.rename(self.kept_path(STAGED)), target)
 
 
 def finish_moves(book: Book) -> None:

@@ -5,12 +5,11 @@ from pathlib import Path
 from typing import Any
 
 from cluster_os.hand_in import printable
-from cluster_os.system import Failure
 from nbformat.v4 import new_notebook
 
 from ..notebooks import copy_files, files_in, read_notebook
 from .jobs import GradingJobs, code_cells
-from .outputs import failure_of, fill_outputs
+from .outputs import fill_outputs, result_of
 from .released_tests import Tests
 from .restore import Restored, restore
 from .scores import Score, scores_of
@@ -31,9 +30,7 @@ class Attempt:
     def take_outputs(self) -> None:
         """Failure: a notebook has not run at all."""
         for name, task in self.tasks.items():
-            if reason := failure_of(task):
-                raise Failure(reason)
-            fill_outputs(code_cells(self.notebooks[name].notebook), task)
+            fill_outputs(code_cells(self.notebooks[name].notebook), result_of(task))
 
     def scores(self) -> dict[str, dict[str, Score]]:
         return {name: scores_of(each, self.replaced) for name, each in self.notebooks.items()}

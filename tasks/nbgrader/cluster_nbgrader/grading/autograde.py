@@ -21,7 +21,7 @@ from ..book.history import Change, changing
 from ..book.results import NOT_GRADED, Result, grading_of, results_of, why_outdated
 from ..book.transaction import Book, folder_of, opened
 from ..notebooks import apply, class_of, put, resources_for
-from ..scratch import scratch_folder
+from ..scratch import STAGED, scratch_folder
 from .attempt import Attempt, prepare
 from .jobs import GradingJobs
 from .released_tests import Tests, stored_tests
@@ -101,22 +101,23 @@ class JobAutograde(Autograde):
             for count, (login, work) in enumerate(due.items(), 1):
                 self.notebooks = sorted(map(str, work.glob("*.ipynb")))
                 self.run_pre_convert_hook()
-                attempt = prepare(work, tests, scratch / "work" / login, self.config, name)
+                attempt = prepare(work, tests, scratch / f"{STAGED}{count}", self.config, name)
                 self.run_steps(self.sanitize_preprocessors, attempt, name, login)
                 attempt.add_to(jobs)
                 attempts[login] = attempt
                 self.log.info("%d of %d submissions are prepared", count, len(due))
-            jobs.run()
-            for count, login in enumerate(due, 1):
-                try:
-                    # Its outputs may be large.
-                    (attempt := attempts.pop(login)).take_outputs()
-                    with changing(self.coursedir, "grade", name, login) as change:
-                        self.save(change, attempt, version)
-                    self.run_post_convert_hook()
-                except Failure as failure:
-                    failures[login] = str(failure)
-                self.log.info("%d of %d results are saved", count, len(due))
+            with jobs.running():
+                for count, login in enumerate(due, 1):
+                    jobs.wait_for(attempts[login].tasks.values())
+                    try:
+                        # Its outputs may be large.
+                        (attempt := attempts.pop(login)).take_outputs()
+                        with changing(self.coursedir, "grade", name, login) as change:
+                            self.save(change, attempt, version)
+                        self.run_post_convert_hook()
+                    except Failure as failure:
+                        failures[login] = str(failure)
+                    self.log.info("%d of %d results are saved", count, len(due))
         return failures
 
     def run_steps(self, chosen: list[Any], attempt: Attempt, name: str, login: str) -> None:

@@ -21,7 +21,7 @@ from ..book.review import reviewed, warn
 from ..book.students import add_students
 from ..book.transaction import folder_of, opened
 from ..notebooks import put
-from ..scratch import scratch_folder
+from ..scratch import STAGED, scratch_folder
 
 
 def choose(change: Change, assignment: Any, result: Result, at: datetime) -> None:
@@ -63,14 +63,16 @@ class Collect(default.Exchange, abc.ExchangeCollect):
         with opened(self.coursedir, is_writing=True) as book:
             add_students(book)
         accounts = {each.pw_name: each for each in students_of(self.coursedir.course_id)}
-        for each in (e for e in results if e.login in accounts):
-            done = self.collect(name, accounts[each.login], each, may_replace)
-            self.log.info("%s: %s", each.login, done)
+        with scratch_folder(self.coursedir.root) as scratch:
+            for each in (e for e in results if e.login in accounts):
+                copy = scratch / f"{STAGED}{each.login}"
+                done = self.collect(name, accounts[each.login], each, may_replace, copy)
+                self.log.info("%s: %s", each.login, done)
 
     def collect(
-        self, name: str, student: pwd.struct_passwd, result: Result, may_replace: bool
+        self, name: str, student: pwd.struct_passwd, result: Result, may_replace: bool, copy: Path
     ) -> str:
-        """Returns what it has done."""
+        """By way of the folder `copy`. Returns what it has done."""
         top, login = self.coursedir, student.pw_name
         target = folder_of(top, "submitted", login, name)
         if result.counts_at and top.get_existing_timestamp(target) == result.counts_at:
@@ -82,22 +84,20 @@ class Collect(default.Exchange, abc.ExchangeCollect):
         if result.score is not None and result.counts_at != result.at and not may_replace:
             return "other work counts now; --update collects it in place of the graded work"
         chosen = result.works[result.counts_at].name
-        with scratch_folder(top.root) as scratch:
-            copied = [
-                e for e in work_of(top.course_id, student, chosen, scratch) if e.name == chosen
-            ]
-            if not copied or not (copy := scratch / chosen).is_dir():
-                return f"{chosen} is not a folder with files"
-            self.warn_of(login, copied[0].skipped)
-            put(copy / "timestamp.txt", f"{(at := time_of(copied[0]))} UTC".encode())
-            self.check_secret(login, copy / SECRET)
-            if target.exists():
-                with changing(top, "collect", name, login) as change:
-                    change.lines.append(f"{login}: the work of {shown(at)} is collected.")
-                    change.replace(target, copy)
-            else:
-                target.parent.mkdir(parents=True, exist_ok=True)
-                copy.rename(target)
+        copied = work_of(top.course_id, student, chosen, copy, is_exact=True)
+        copied = [each for each in copied if each.name == chosen]
+        if not copied or not copy.is_dir():
+            return f"{chosen} is not a folder with files"
+        self.warn_of(login, copied[0].skipped)
+        put(copy / "timestamp.txt", f"{(at := time_of(copied[0]))} UTC".encode())
+        self.check_secret(login, copy / SECRET)
+        if target.exists():
+            with changing(top, "collect", name, login) as change:
+                change.lines.append(f"{login}: the work of {shown(at)} is collected.")
+                change.replace(target, copy)
+        else:
+            target.parent.mkdir(parents=True, exist_ok=True)
+            copy.rename(target)
         return f"collected, handed in {shown(at)}{', late' * (at > (result.due or at))}"
 
     def warn_of(self, student: str, skipped: list[str]) -> None:

@@ -1,27 +1,30 @@
-"""Runs notebooks as a SLURM job array. grade-job describes the files of a task."""
+"""Runs notebooks as a SLURM job array. tasks.py describes the files that it shares."""
 
 import json
 import math
 import os
-import re
 import subprocess
 import time
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from cluster_os.system import Failure
+from cluster_os import launch
+from cluster_os.system import Failure, run
 from nbgrader.preprocessors import Execute
 from traitlets import Integer, List, Unicode
 from traitlets.config import LoggingConfigurable
 
-from .kernels import kernel_for, sandbox_kernels
+from .kernels import OF_ENVIRONMENT, kernel_for, sandbox_kernels
+from .tasks import CLAIMS, PLAN, REQUESTS, SHIFT_S, Task, head_of
 
 HERE = Path(__file__).resolve().parent
 # SLURM's default MaxArraySize allows these.
-MAX_TASKS = 1000
-# The kernel of an environment, for Python or R.
-OF_ENVIRONMENT = re.compile(r"cluster-os-(?:-r-)?([\w.-]+)")
+MAX_JOBS = 1000
+# For the start of a job and of its kernels.
+SPARE_S = 120
+POLL_S = 0.2
 
 
 def code_cells(notebook: Any) -> list[Any]:
@@ -34,56 +37,77 @@ class GradingJobs(LoggingConfigurable):
 
     def __init__(self, folder: Path, **more: Any) -> None:
         super().__init__(**more)
-        self.folder = folder
-        self.count = 0
-        self.features: set[str] = set()
+        self.folder, self.name = folder, f"nbgrader-{folder.name}"
+        self.tasks: list[Task] = []
+        self.requests = bytearray()
+        self.started = 0
 
     def add(self, notebook: Any, files: Path) -> Path:
-        """Returns the task's path. It gets only the code, as a cell's tags could skip a test."""
-        task, settings = self.folder / str(self.count), Execute(parent=self)
-        kernel = kernel_for(notebook.metadata, self.parent.coursedir.course_id)
-        request = {
-            "kernel": settings.kernel_name or kernel,
-            "cell_timeout_s": settings.timeout,
-            "sources": [cell.source for cell in code_cells(notebook)],
-        }
-        task.with_suffix(".request").write_text(json.dumps(request))
-        task.with_suffix(".files").symlink_to(files)
-        found = OF_ENVIRONMENT.fullmatch(request["kernel"])
-        # SLURM would refuse the whole array for one unknown feature.
-        if found and found[0] in sandbox_kernels():
-            self.features.add(f"env_{found[1]}")
-        self.count += 1
-        return task
+        """Returns the task's claim. It gets only the code, as a cell's tags could skip a test."""
+        settings, course = Execute(parent=self), self.parent.coursedir.course_id
+        sources = [cell.source for cell in code_cells(notebook)]
+        request = json.dumps({"cell_timeout_s": settings.timeout, "sources": sources}).encode()
+        kernel = settings.kernel_name or kernel_for(notebook.metadata, course)
+        self.tasks.append(Task(kernel, str(files), len(self.requests), len(request)))
+        self.requests += request
+        return self.folder / CLAIMS / str(len(self.tasks) - 1)
 
-    def run(self, patience_s: float = math.inf) -> None:
-        """Failure: no task has started within `patience_s`."""
-        if self.count > MAX_TASKS:
-            raise Failure(f"more than {MAX_TASKS} notebooks; choose some with --student 'a*'")
-        name = f"nbgrader-{self.folder.name}"
-        options = ["--mem=1G", f"--time={self.seconds // 60 + 3}"]
-        if self.features:
-            options.append(f"--constraint={'&'.join(sorted(self.features))}")
+    def options(self) -> list[str]:
+        options = ["--mem=1G", f"--time={(self.seconds + SHIFT_S + SPARE_S) // 60}"]
+        # SLURM would refuse the whole array for one unknown feature.
+        known = sandbox_kernels() & {each.kernel for each in self.tasks}
+        if features := {f"env_{e[1]}" for e in map(OF_ENVIRONMENT.fullmatch, known) if e}:
+            options.append(f"--constraint={'&'.join(sorted(features))}")
         options += self.sbatch_options
-        options += [f"--array=0-{self.count - 1}", f"--job-name={name}", "--output=/dev/null"]
-        script = [HERE.parents[1] / "grade-job", self.folder, HERE / "runner.py", self.seconds]
-        with subprocess.Popen(["sbatch", "--wait", *options, *map(str, script)]) as sbatch:
+        # A job for each task, so that every free CPU helps, and any job may end early.
+        last = min(len(self.tasks), MAX_JOBS) - 1
+        return [*options, f"--array=0-{last}", f"--job-name={self.name}", "--output=/dev/null"]
+
+    @contextmanager
+    def running(self) -> Iterator[None]:
+        (self.folder / CLAIMS).mkdir()
+        (self.folder / PLAN).write_text(json.dumps({"seconds": self.seconds, "tasks": self.tasks}))
+        (self.folder / REQUESTS).write_bytes(self.requests)
+        with self.submitted() as self.sbatch:
+            yield
+
+    @contextmanager
+    def submitted(self) -> Iterator[subprocess.Popen[bytes]]:
+        script = [HERE.parents[1] / "grade-job", self.folder, launch.__file__, HERE / "worker.py"]
+        words = ["sbatch", "--wait", *self.options(), *map(str, script)]
+        with subprocess.Popen(words) as sbatch:
             try:
-                self.wait(sbatch, time.monotonic() + patience_s)
+                yield sbatch
             except BaseException:
-                subprocess.run(["scancel", "--me", f"--name={name}"], check=False)
+                subprocess.run(["scancel", "--me", f"--name={self.name}"], check=False)
                 raise
             finally:
                 sbatch.terminate()
 
-    def wait(self, sbatch: subprocess.Popen[bytes], start_by: float) -> None:
-        shown = -1
-        while shown < self.count and sbatch.returncode is None:
-            with suppress(subprocess.TimeoutExpired):
-                sbatch.wait(3)
-            names = os.listdir(self.folder)
-            if time.monotonic() > start_by and not any(each.endswith(".log") for each in names):
-                raise Failure("no node has room for the job now")
-            if (done := sum(each.endswith(".result") for each in names)) != shown:
-                self.log.info("%d of %d notebooks have run", done, self.count)
-            shown = done
+    def wait_for(self, claims: Iterable[Path], patience_s: float = math.inf) -> None:
+        """Or for the end of all jobs. Failure: no task has started within `patience_s`."""
+        start_by = time.monotonic() + patience_s
+        for claim in claims:
+            while head_of(claim).log_bytes is None and self.sbatch.poll() is None:
+                if not self.count_started() and time.monotonic() > start_by:
+                    raise Failure("no node has room for the job now")
+                time.sleep(POLL_S)
+        self.count_started()
+
+    def count_started(self) -> int:
+        if self.started < len(self.tasks):
+            claims = os.listdir(self.folder / CLAIMS)
+            if len(claims) != self.started:
+                self.log.info("%d of %d notebooks have started", len(claims), len(self.tasks))
+            if len(claims) == len(self.tasks):
+                self.cancel_spare_jobs()
+            self.started = len(claims)
+        return self.started
+
+    def cancel_spare_jobs(self) -> None:
+        """They would find nothing to do, unless they have lost their node and their task with it."""
+        words = ["squeue", "--me", "--noheader", "--states=PENDING", f"--name={self.name}"]
+        with suppress(Failure):
+            rows = map(str.split, run(*words, "--Format=JobArrayID: ,RestartCnt:").splitlines())
+            if spare := [job for job, restarts in rows if restarts == "0"]:
+                run("scancel", "--state=PENDING", *spare)

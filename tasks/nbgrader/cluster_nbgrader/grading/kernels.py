@@ -1,12 +1,15 @@
 """Chooses a kernel that the sandbox has, for a notebook that was written elsewhere."""
 
 import getpass
+import re
 from pathlib import Path
 from typing import Any
 
 # nbgrader's own Python, which has no scientific packages.
 MINIMAL = "python3"
 PREFIX = "cluster-os-"
+# The kernel of an environment, for Python or R.
+OF_ENVIRONMENT = re.compile(rf"{PREFIX}(?:-r-)?([\w.-]+)")
 
 
 def sandbox_kernels() -> set[str]:

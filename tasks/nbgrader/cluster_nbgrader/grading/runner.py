@@ -1,40 +1,58 @@
-"""Runs inside the sandbox. It prints an empty list once the kernel has started, and then a line of
-JSON with the outputs of each cell, so that the cells before a crash count."""
+"""Runs one task inside its sandbox. It prints an empty list once the kernel has started, and then a
+line of JSON with the outputs of each cell, so that the cells before a crash count."""
 
 import json
 import os
 import re
-import resource
-import runpy
 import shutil
 from pathlib import Path
+from typing import Any
 
-runpy.run_path(str(Path(__file__).parents[1] / "quick_start.py"))["skip_package_imports"]()
-from jupyter_client.kernelspec import get_kernel_spec  # noqa: E402
-from nbformat.v4 import new_code_cell, new_notebook  # noqa: E402
-from nbgrader.preprocessors import Execute, LimitOutput  # noqa: E402
+from jupyter_client.kernelspec import get_kernel_spec
+from jupyter_client.provisioning import LocalProvisioner
+from nbformat.v4 import new_code_cell, new_notebook, new_output
+from nbgrader.preprocessors import Execute, LimitOutput
 
-MAX_THREADS = 512
+from .forks import WORK
 
 
-def set_origin(kernel: str) -> None:
-    """Without /proc, the loader needs this variable to find the libraries beside a program."""
+class ForkedKernel(LocalProvisioner):
+    """The kernel waits in this sandbox, at the other end of standard input: see forks.py."""
+
+    async def launch_kernel(self, cmd: list[str], **more: Any) -> Any:
+        os.write(0, os.fsencode(self.parent.connection_file))
+        kernel = int(os.read(0, 32))
+        # It is no child of ours. `cat` ends when it does, and signals go to the kernel's group.
+        connection = await super().launch_kernel(["cat"], **more, stdin=0)
+        self.pgid = kernel
+        return connection
+
+
+def variables_for(kernel: str) -> dict[str, str]:
+    """Without /proc, the loader needs a variable to find the libraries beside a program."""
     found = re.search(r"CONDA_PREFIX=(\S+)", " ".join(get_kernel_spec(kernel).argv))
     if found and "LD_ORIGIN_PATH" in os.environ:
-        os.environ["LD_ORIGIN_PATH"] = f"{found[1]}/bin"
+        return os.environ | {"LD_ORIGIN_PATH": f"{found[1]}/bin"}
+    return dict(os.environ)
 
 
-def main() -> None:
+def warm_up() -> None:
+    """Compiles the notebook's schemas, which every run needs."""
+    new_notebook(cells=[new_code_cell(outputs=[new_output("stream")])])
+
+
+def run(kernel: str, is_forked: bool) -> None:
     request = json.loads(Path("/request").read_text())
-    set_origin(request["kernel"])
-    resource.setrlimit(resource.RLIMIT_NPROC, (MAX_THREADS, MAX_THREADS))
-    os.chdir(shutil.copytree("/files", "/tmp/work"))
-    # The kernel inherits the standard output.
+    os.chdir(shutil.copytree("/files", WORK))
+    # A kernel that starts here inherits the standard output.
     results = os.fdopen(os.dup(1), "w", buffering=1)
     os.dup2(2, 1)
-    client = Execute(kernel_name=request["kernel"], timeout=request["cell_timeout_s"])
+    client = Execute(kernel_name=kernel, timeout=request["cell_timeout_s"])
     client.nb = new_notebook(cells=[new_code_cell(each) for each in request["sources"]])
-    with client.setup_kernel():
+    if is_forked:
+        manager = client.create_kernel_manager()
+        manager.provisioner = ForkedKernel(kernel_spec=manager.kernel_spec, parent=manager)
+    with client.setup_kernel(env=variables_for(kernel)):
         print([], file=results)
         for index, cell in enumerate(client.nb.cells):
             client.execute_cell(cell, index)
@@ -42,7 +60,3 @@ def main() -> None:
             print(json.dumps(cell.outputs), file=results)
         # The kernel ends with the sandbox, even if it would ignore a request to stop.
         os._exit(0)
-
-
-if __name__ == "__main__":
-    main()

@@ -51,7 +51,9 @@ def trial(parent: Any, name: str, tests: Tests) -> list[str]:
             attempts[who].replaced = []
             attempts[who].add_to(jobs)
         try:
-            jobs.run(PATIENCE_S)
+            with jobs.running():
+                for attempt in attempts.values():
+                    jobs.wait_for(attempt.tasks.values(), PATIENCE_S)
             for attempt in attempts.values():
                 attempt.take_outputs()
                 for each in attempt.notebooks.values():
