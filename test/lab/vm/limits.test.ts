@@ -57,7 +57,7 @@ pods = glob.glob("/sys/fs/cgroup/kubepods.slice/*/*/cpu.stat")
 used = lambda: [time.process_time(), *(int(open(each).read().split()[1]) / 1e6 for each in pods)]
 began, before = time.monotonic(), used()
 while time.monotonic() < began + 40: pass
-print(*((now - then) / (time.monotonic() - began) for now, then in zip(used(), before)))'`
+print(*((last - first) / (time.monotonic() - began) for last, first in zip(used(), before)))'`
 
 let shop: Workshop
 let room: Room
