@@ -5,7 +5,7 @@ import json
 import re
 import ssl
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from typing import Any
 
@@ -78,15 +78,24 @@ class Client:
     def items(self, path: str) -> list[Any]:
         return list((self.call("GET", path) or {}).get("items", []))
 
-    def watch(self, path: str, on_change: Callable[[], object]) -> None:
-        """Follows a collection for some minutes, or until the connection fails."""
+    def events(self, path: str) -> Iterator[Any]:
+        """A collection's objects as added, and then its changes for some minutes."""
         with closing(self._connect(WATCH_S + 30)) as connection:
-            with suppress(OSError, http.client.HTTPException):
+            try:
                 joiner = "&" if "?" in path else "?"
                 connection.request("GET", f"{path}{joiner}watch=1&timeoutSeconds={WATCH_S}")
                 answer = connection.getresponse()
-                while answer.status == 200 and answer.readline():
-                    on_change()
+                if answer.status != 200:
+                    raise ApiFailure(f"the API server answers {answer.status}: {answer.reason}")
+                yield from map(json.loads, answer)
+            except (OSError, ValueError, http.client.HTTPException) as error:
+                raise ApiFailure(f"the API server does not answer: {error}") from error
+
+    def watch(self, path: str, on_change: Callable[[], object]) -> None:
+        """Follows a collection for some minutes, or until the connection fails."""
+        with suppress(ApiFailure):
+            for _ in self.events(path):
+                on_change()
         time.sleep(3)
 
 
