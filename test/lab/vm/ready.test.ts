@@ -25,11 +25,13 @@ const test = labSuite('lab/vm/ready', { timeoutMs: 3 * VM_LIMIT_MS })
 
 const GENERATOR = 'usr/lib/systemd/system-generators/cluster-os-welcome'
 const PC = ['-m', '8192', '-smp', '2']
-/** In the stick's menu. The live entry gets a kernel option that does what FIXED_ADDRESSES does. */
-const KEYS = {
-  install: ['down', 'ret'],
-  live: ['e', 'down', 'down', 'end', 'spc', ...'norandmaps', 'ctrl-x'],
-}
+/** Kernel options that make emulation faster. The first does what FIXED_ADDRESSES does. */
+const FASTER = Array.from(
+  ' norandmaps mitigations=off',
+  (key) => ({ ' ': 'spc', '=': 'equal' })[key] ?? key,
+)
+/** In the stick's menu. */
+const KEYS = { install: ['down', 'ret'], live: ['e', 'down', 'down', 'end', ...FASTER, 'ctrl-x'] }
 
 let shop: Workshop
 let room: Room
