@@ -2,15 +2,14 @@
 
 import json
 import math
-import os
 import re
 import time
-from functools import cache
 from pathlib import Path
 from typing import Any
 
-from cluster_os import holders
+from cluster_os import holders, reservations
 from cluster_os.kubernetes import Client, amount, requested
+from cluster_os.reservations import Reservation
 from cluster_os.system import Failure, read_json, run, write_file
 from cluster_os.view import Values, View
 
@@ -19,7 +18,6 @@ from .gate_reports import slurm_node
 # From the controller: how to reach the API, and each node's share. The agent may be restarting.
 SHARES = Path("/run/cluster-os-jupyterhub/shares-v1.json")
 CAPACITIES = SHARES.with_name("capacities-v1.json")
-TIMETABLE = "timetable-"
 # With a longer limit, SLURM would start it on no node that has a later reservation.
 HOLDER = f"""#!/bin/sh
 #SBATCH --job-name={holders.NAME} --nodes=1 --time=1 --priority=TOP --constraint=jupyter
@@ -95,33 +93,21 @@ def kubernetes() -> Values:
 
 
 def ask(*argv: str, stdin: str = "") -> str:
-    return run(*argv, stdin=stdin, timeout=60, env=os.environ | {"SLURM_TIME_FORMAT": "%s"})
+    return run(*argv, stdin=stdin, timeout=60)
 
 
-@cache
-def names_in(hostlist: str) -> list[str]:
-    return ask("scontrol", "show", "hostnames", hostlist).split()
+def for_hub(reservation: Reservation) -> Values:
+    users = sorted(reservation.users - {"root"}) if reservation.is_timetables else []
+    times = {"start": reservation.start, "end": reservation.end}
+    return {"name": reservation.name, "users": users} | times
 
 
-def reservations() -> list[tuple[list[str], Values]]:
-    """With their nodes, by their start."""
-    found = []
-    for line in ask("scontrol", "--oneliner", "show", "reservations").splitlines():
-        field = dict(re.findall(r"(\w+)=(\S*)", line))
-        if field.get("NodeCnt", "0") != "0" and int(field["EndTime"]) > time.time():
-            name = field["ReservationName"]
-            users = set(field["Users"].split(",")) - {"root"} if name.startswith(TIMETABLE) else ()
-            times = {"start": int(field["StartTime"]), "end": int(field["EndTime"])}
-            found.append((names_in(field["Nodes"]), {"name": name, "users": list(users)} | times))
-    return sorted(found, key=lambda each: each[1]["start"])
-
-
-def lending_node(line: str, reserved: list[tuple[list[str], Values]]) -> Values:
-    node = slurm_node(line)
-    own = [each for nodes, each in reserved if node["name"] in nodes]
-    is_taken = any(e["start"] <= time.time() and not e["name"].startswith(TIMETABLE) for e in own)
+def lending_node(line: str, reserved: list[Reservation]) -> Values:
+    node, now = slurm_node(line), time.time()
+    own = [each for each in reserved if each.end > now and node["name"] in each.nodes]
+    is_taken = any(each.start <= now and not each.is_timetables for each in own)
     lends = node["is_open"] and node["takes_notebooks"] and not is_taken
-    return node | {"lends": lends, "reservations": own}
+    return node | {"lends": lends, "reservations": list(map(for_hub, own))}
 
 
 def submit(booking: Values, every: list[str]) -> None:
@@ -129,7 +115,9 @@ def submit(booking: Values, every: list[str]) -> None:
     memory_mb, reservation = int(booking["memory_mb"]), booking["reservation"]
     options = [f"--mem={memory_mb}", f"--comment=pool-v1:{memory_mb}:{booking['key']}"]
     options += [f"--exclude={others}"] if others else []
-    options += [f"--reservation={reservation}"] if reservation.startswith(TIMETABLE) else []
+    options += (
+        [f"--reservation={reservation}"] if reservation.startswith(reservations.PREFIX) else []
+    )
     ask("sbatch", *options, stdin=HOLDER)
 
 
@@ -146,7 +134,8 @@ def slurm(request: Values) -> Values:
     states = "--states=PENDING,CONFIGURING,RUNNING"
     listed = ask("squeue", "--noheader", *holders.SELECTION, states, "--sort=i", "-o", "%A %k %N")
     rows = re.findall(r"(?m)^(\d+) pool-v1:(\d+):(\S+) ?(\S*)$", listed)
-    lines, reserved = ask("scontrol", "--oneliner", "show", "nodes").splitlines(), reservations()
+    lines = ask("scontrol", "--oneliner", "show", "nodes").splitlines()
+    reserved = reservations.read()
     return {
         "nodes": [lending_node(line, reserved) for line in lines if line.startswith("NodeName=")],
         "holders": [

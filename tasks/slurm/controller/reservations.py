@@ -1,16 +1,15 @@
 """Creates, updates and removes the timetable's reservations. Others are left alone."""
 
-import functools
-import re
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
 
+from cluster_os import reservations
+from cluster_os.reservations import Reservation
 from cluster_os.system import Failure, log
 
 from . import slurm
-from .timetable import PREFIX, Period
+from .timetable import Period
 
 # FLEX: SLURM would otherwise kill notebooks and their holders at the period's end.
 LESSON_FLAGS = "IGNORE_JOBS,NO_HOLD_JOBS_AFTER,FLEX"
@@ -21,31 +20,8 @@ ONLY_ROOT = frozenset({"root"})
 HOLD_S = 300
 
 
-@dataclass(frozen=True)
-class Reservation:
-    start: int
-    end: int
-    nodes: frozenset[str]
-    users: frozenset[str]
-    is_flex: bool = True
-
-
-@functools.lru_cache
-def names_in(hostlist: str) -> frozenset[str]:
-    return frozenset(slurm.ask("scontrol", "show", "hostnames", hostlist).split())
-
-
 def read() -> dict[str, Reservation]:
-    found = {}
-    for line in slurm.ask_in_seconds("scontrol", "--oneliner", "show", "reservations").splitlines():
-        if line.startswith(f"ReservationName={PREFIX}"):
-            field = dict(re.findall(r"(\w+)=(\S*)", line))
-            start, end = int(field["StartTime"]), int(field["EndTime"])
-            nodes = names_in(field["Nodes"]) if field["NodeCnt"] != "0" else frozenset()
-            users = frozenset(field["Users"].split(","))
-            is_flex = "FLEX" in field["Flags"]
-            found[field["ReservationName"]] = Reservation(start, end, nodes, users, is_flex)
-    return found
+    return {each.name: each for each in reservations.read(slurm.TIMEOUT_S) if each.is_timetables}
 
 
 def change(verb: str, name: str, *fields: str) -> None:

@@ -8,6 +8,7 @@ from datetime import datetime, tzinfo
 from pathlib import Path
 
 from cluster_os import live
+from cluster_os.reservations import Reservation
 from cluster_os.system import Failure, invocation, read_text, write_file
 from cluster_os.times import local_zone
 from cluster_os.view import Values, View
@@ -102,9 +103,7 @@ class Rooms:
             if node.name in needed and is_asleep and not node.is_taken_out:
                 slurm.update_node(node.name, "POWER_UP")
 
-    def reserve(
-        self, periods: list[Period], found: dict[str, reservations.Reservation], now: float
-    ) -> None:
+    def reserve(self, periods: list[Period], found: dict[str, Reservation], now: float) -> None:
         stale = {name for name in found if found[name].end > now} - {each.name for each in periods}
         # When a lesson moves, waiting jobs would start between the removal and the creation.
         with reservations.holding(self.booked if stale else set()):

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta, tzinfo
 from itertools import pairwise
 from pathlib import Path
 
+from cluster_os.reservations import PREFIX
 from cluster_os.system import read_json
 from cluster_os.view import Values, View
 
@@ -15,7 +16,6 @@ FOLLOWED = Path("/etc/slurm/followed-v1.json")
 FILE = Path("/etc/slurm/timetable-v2.json")
 # Two weeks hold each weekly gap in full.
 AHEAD_DAYS = 15
-PREFIX = "timetable-"
 # Students arrive before the hour.
 EARLY_S = 600
 
@@ -31,7 +31,7 @@ class Period:
 
     @property
     def name(self) -> str:
-        """Of its reservation. cluster-os-slurm-sleep and the hub's gate read the first two words."""
+        """Of its reservation. cluster-os-slurm-sleep and the library read it."""
         kind = f"for-{self.course}" if self.course else "closed"
         return f"{PREFIX}{kind}-{self.start}-{(self.end - self.start) // 60}"
 
