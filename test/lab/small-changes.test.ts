@@ -80,9 +80,9 @@ test('a dry run names a new timetable, and a pause holds it back', async () => {
   await lab.node.read(`cluster-os config show | sed 's/10:00-12:00/10:00-13:00/' >/root/next.yml`)
   const preview = await lab.operate('config apply /root/next.yml --check --diff')
   assert.match(preview, /Give the controller the new slurm_timetable/)
+  const leader = await lab.cluster.leaderOf('slurm')
   await lab.operate('pause slurm --for 1h')
   await lab.operate(`config set ${TIMETABLE} '[]' ${WAIT}`)
-  const leader = await lab.cluster.leaderOf('slurm')
   const unit = 'cluster-os-controller-slurm'
   await leader.read(`systemctl restart ${unit}`)
   const log = `journalctl -o cat _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID ${unit})`
