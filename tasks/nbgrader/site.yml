@@ -6,7 +6,9 @@
   tasks:
     - name: Check that the roles which it needs are on
       assert:
-        that: "['users', 'shared', 'slurm', 'environments'] is subset(cluster_os_roles)"
+        that: >-
+          'users' in cluster_os_roles and 'shared' in cluster_os_roles
+          and 'slurm' in cluster_os_roles and 'environments' in cluster_os_roles
         fail_msg: nbgrader needs the roles users, shared, slurm and environments
         quiet: true
 

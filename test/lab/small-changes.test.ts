@@ -117,10 +117,10 @@ test('a new group, a reset and a removal start no play', async () => {
 
 test('switching a role off or on plays no other', async () => {
   for (const [action, roles] of [
-    ['disable', []],
-    ['enable', ['tools']],
+    ['set roles.tools.state off', []],
+    ['enable tools', ['tools']],
   ] as const) {
-    const cost = await costOf(lab.cluster, () => lab.operate(`config ${action} tools ${WAIT}`))
+    const cost = await costOf(lab.cluster, () => lab.operate(`config ${action} ${WAIT}`))
     for (const node of lab.nodes) cost.assert('plays', node, roles)
   }
 })

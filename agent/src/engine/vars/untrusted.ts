@@ -27,7 +27,8 @@ export function isMadeByHost(value: Value, scope: VariableScope, task?: Task): b
     if (seen.has(name)) return false
     seen.add(name)
     if (DOORS.includes(name)) return true
-    const found = scope.find(name)
+    // It looks for no item, so that a receipt does not depend on the value.
+    const found = scope.find(name, '')
     if (found === undefined) return false
     if (found.isHostMade === true || FROM_HOSTS.includes(found.layer)) return true
     if (found.layer !== 'loop') return visit(found.value)

@@ -75,6 +75,10 @@ const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][
     ['cluster_os_roles:web', 'cluster_os_roles:db'],
   ],
   [`{assert: {that: "'a' in cluster_os_other | default(['a'])"}}`, ['cluster_os_other']],
+  [
+    `{copy: {src: "{{ 'site.yml' if 'web' in cluster_os_roles }}", dest: "{{ playbook_dir }}/copy"}}`,
+    ['cluster_os_roles:web'],
+  ],
   ['{debug: {var: cluster_os_roles}}', ['cluster_os_roles']],
   ['{debug: {var: ansible_host}}', ['ansible_host']],
   ['{debug: {var: groups.all}}', INVENTORY],

@@ -133,6 +133,7 @@ export const isAlwaysRead = (input: string): boolean => !VARIABLE.test(input)
 /** The inputs behind the variables that a play has looked up, whether they were defined or not. */
 export function inputsRead(variables: Iterable<string>): string[] {
   const names = [...variables].flatMap((name) => {
+    if (name.endsWith(':')) return []
     if (name === 'groups' || name === 'hostvars') return ['members', 'groups']
     if (name.startsWith('group_names:')) return [name.replace('group_names:', 'group ')]
     return /^(?:cluster_os_|group_names$|ansible_host$)/.test(name) ? [name] : []
