@@ -29,6 +29,7 @@
   loop:
     - {src: slurmdbd.service, dest: slurmdbd.service.d/cluster-os.conf}
     - {src: db.service, dest: cluster-os-accounting-db.service}
+    - {src: standby.service, dest: cluster-os-accounting-standby.service}
     - {src: dump.service, dest: cluster-os-accounting-dump.service}
     - {src: dump.timer, dest: cluster-os-accounting-dump.timer}
   loop_control: {label: "{{ item.dest }}"}

@@ -15,6 +15,7 @@ from .common import SETTINGS
 from .connection import Connection, is_connected
 from .leader import PROGRAM, Leader
 from .plan import make_plan
+from .standby_runs import StandbyRuns
 
 # It exists only on the leader. slurmdbd's unit wakes the controller when it starts and stops.
 LEADING = Path("/run/cluster-os-leader/accounting")
@@ -31,6 +32,7 @@ class Accounting(Controller):
     def __init__(self) -> None:
         self.connection = Connection()
         self.leader: Leader | None = None
+        self.standby = StandbyRuns()
         self.listener = wire.PeerListener(self.listen)
 
     def listen(self) -> None:
@@ -54,6 +56,8 @@ class Accounting(Controller):
             self.leader.require_database()
             if "peers" in view.secrets:
                 self.listener.ensure(view)
+        elif is_served(view) and not view.paused:
+            self.standby.start_if_due()
         settings = read_json(SETTINGS / "settings.json")
         if view.users is not None and not view.paused:
             self.apply(view, settings, view.users)
@@ -78,5 +82,5 @@ class Accounting(Controller):
     def values(self, view: View) -> Values:
         """The leader connects itself after its first sync, and the others follow it."""
         if self.leader is None:
-            return {}
+            return self.standby.values(view.me.name)
         return {**self.leader.values(), "serves": bool(self.leader.started) and is_connected()}

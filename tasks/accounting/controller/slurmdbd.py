@@ -8,8 +8,9 @@ from pathlib import Path
 
 from cluster_os.system import Failure, read_text
 
-from . import accounts, database
+from . import accounts
 from .accounts import Listing, Row
+from .client import query
 from .common import RUN, last_line, run, write
 from .plan import Outcome, Plan
 
@@ -60,9 +61,9 @@ class Slurmdbd:
         if {"Cluster": self.cluster} not in self.rows("cluster", "Cluster"):
             run([*self.sacctmgr, "add", "cluster", self.cluster])
         # SLURM 23.11 has no such id.
-        if database.query("show columns from slurm.cluster_table like 'id'"):
+        if query("show columns from slurm.cluster_table like 'id'"):
             where = f"name='{self.cluster}'"
-            database.query(f"update slurm.cluster_table set id={cluster_id:d} where {where}")
+            query(f"update slurm.cluster_table set id={cluster_id:d} where {where}")
 
     def listing(self) -> Listing:
         here = f"where cluster={self.cluster}"

@@ -1,4 +1,5 @@
-"""cluster-os-accounting VERB. All but `plan` and `usage` run on the leader, as the user slurm."""
+"""cluster-os-accounting VERB. All but `plan` and `usage` run as the user slurm, and all of those but
+`follow` on the leader."""
 
 import fcntl
 import json
@@ -7,7 +8,7 @@ from collections.abc import Callable
 
 from cluster_os.system import Failure, read_text
 
-from . import database, usage
+from . import database, dumps, standby, usage
 from .common import RUN, run, write
 from .plan import CLUSTER_ID, make_plan
 from .slurmdbd import Slurmdbd
@@ -18,7 +19,7 @@ def sync() -> None:
     outcome = Slurmdbd().sync(json.load(sys.stdin))
     if outcome["done"]:
         # slurmctld holds the ids of new accounts, so the next leader must have the same.
-        database.dump(is_urgent=True)
+        dumps.dump_accounts()
     print(json.dumps(outcome))
 
 
@@ -36,7 +37,8 @@ def maintain() -> None:
         if database.LOADED.exists():
             catch_up()
     finally:
-        database.dump(is_urgent=False)
+        dumps.dump(is_urgent=False)
+    usage.sum_earlier_jobs()
 
 
 def catch_up() -> None:
@@ -52,10 +54,11 @@ def catch_up() -> None:
 VERBS: dict[str, Callable[[], None]] = {
     "prepare": database.prepare,
     "load": database.load,
+    "follow": standby.follow,
     "start": start,
     "sync": sync,
     "maintain": maintain,
-    "dump": lambda: database.dump(is_urgent=True),
+    "dump": lambda: dumps.dump(is_urgent=True),
 }
 
 

@@ -10,7 +10,7 @@ import pytest
 from cluster_os.class_changes import TEAM_GIDS
 from cluster_os.view import Node, Values, View
 
-from ..controller import connection, leader, service, slurmdbd
+from ..controller import connection, leader, service, slurmdbd, standby_runs
 from ..controller.accounts import Listing
 from ..controller.plan import Outcome, make_plan
 
@@ -71,12 +71,14 @@ class Machine:
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     machine = Machine()
     paths = {connection: "CONF DEFAULT_TIMES UNREAD PASSWD", leader: "DUMP DUMP_FAILURE"}
+    paths[standby_runs] = "STANDBY_FAILURE"
     for module, names in paths.items():
         for name in names.split():
             monkeypatch.setattr(module, name, tmp_path / name)
         monkeypatch.setattr(module, "run", machine.run)
-        monkeypatch.setattr(module, "succeeds", machine.succeeds)
+        monkeypatch.setattr(module, "succeeds", machine.succeeds, raising=False)
         monkeypatch.setattr(module, "invocation", lambda unit: machine.units.get(unit, ""))
+    monkeypatch.setattr(standby_runs, "SNAPSHOTS", tmp_path)
     monkeypatch.setattr("time.monotonic", lambda: machine.now)
     monkeypatch.setattr(service, "SETTINGS", tmp_path)
     monkeypatch.setattr(service, "LEADING", tmp_path / "leading")
@@ -168,6 +170,23 @@ def test_a_failed_dump_is_a_warning_and_is_tried_again(node: Machine) -> None:
     [warning] = node.status["values"]["protection"]["warnings"]
     what = "the job history is not being copied: no space"
     assert node.status["message"] == warning["what"] == what
+
+
+def test_a_standby_follows_large_snapshots_and_backs_off_after_a_failure(node: Machine) -> None:
+    def is_started(after_s: int, snapshot: str, size: int, other: Node = SERVER) -> bool:
+        node.now += after_s
+        (standby_runs.SNAPSHOTS / f"{snapshot}.tar.gz").write_bytes(bytes(size))
+        return standby_runs.UNIT in node.follow(view_of(other=other))
+
+    large = standby_runs.MIN_SNAPSHOT_BYTES
+    assert not is_started(60, "1-1", large - 1)
+    assert not is_started(60, "1-2", large, other=replace(SERVER, state="down"))
+    assert [is_started(60, "1-2", large) for _ in range(2)] == [True, False]
+    assert [is_started(10, name, large) for name in ("1-3", "1-4")] == [True, False]
+    standby_runs.STANDBY_FAILURE.write_text("no space\n")
+    assert [is_started(each, "1-5", large) for each in (60, 900)] == [False, True]
+    [warning] = node.status["values"]["protection"]["warnings"]
+    assert warning["what"] == "node1: a failover would first load the job history: no space"
 
 
 def test_900_new_users_go_to_one_sacctmgr(monkeypatch: pytest.MonkeyPatch) -> None:
