@@ -4,6 +4,7 @@ import asyncio
 import secrets
 from contextlib import suppress
 from datetime import UTC
+from functools import partial
 from typing import Any
 from urllib.parse import quote
 
@@ -11,9 +12,10 @@ import seats
 from course_requests import COURSE, CoursePage, courses_of, sentence
 from jupyterhub import orm
 from links import hub_urls
-from node import CACHE, ErrorPage, gate, report
+from node import CACHE, EXTRA_WAIT_S, ErrorPage, gate, report
 from overview import Page
 from rights import lock_of, remains_of
+from sqlalchemy.orm import lazyload
 from tornado import web
 from tornado.ioloop import IOLoop
 
@@ -52,8 +54,8 @@ class ClassHandler(CoursePage):
     def seats(self, course: str) -> seats.Seats:
         return seats.Seats(self.db, course, self.current_user.name)
 
-    def activity(self, login: str) -> dict[str, object]:
-        if (user := orm.User.find(self.db, login)) is None:
+    def activity(self, user: orm.User | None) -> dict[str, object]:
+        if user is None:
             return {"notebooks": []}
         spawners = self.users[user.id].spawners.values() if user.id in self.users else []
         return {
@@ -65,25 +67,36 @@ class ClassHandler(CoursePage):
             ],
         }
 
-    async def show_class(self, course: str, **values: object) -> None:
+    async def people_of(self, course: str) -> tuple[dict[str, Any], list[dict[str, Any]]]:
         try:
             # First, as it may give out a seat that an earlier hub has decided.
-            people = await self.seats(course).describe()
-            students = await self.ask("roster", course)
+            return await self.seats(course).describe(), await self.ask("roster", course)
         except RuntimeError as error:
-            is_own = course in courses_of(self.current_user)
-            raise ErrorPage(str(error), 503 if is_own else 403) from error
+            raise ErrorPage(str(error), 503) from error
+
+    async def show_class(self, course: str, **values: object) -> None:
+        self.check_member(course)
         own = self.current_user.name, course
+        work = partial(CACHE.get, ("work", course), lambda: self.do(course, "work"), 15)
+        await work(0)
         wanted = {
-            "work": CACHE.get(("work", course), lambda: self.do(course, "work"), 15, 3),
             "files": CACHE.get(("files", own), lambda: self.do(course, "overview"), 0, 30),
             "assignments": CACHE.get(("list", own), lambda: self.do(course, "assignments"), 0, 30),
             "lessons": report("next_lessons", 30, wait_s=3),
             "usage": report("usage", 300, wait_s=3),
         }
-        found = dict(zip(wanted, await asyncio.gather(*wanted.values()), strict=True))
+        (people, students), *answers = await asyncio.gather(
+            self.people_of(course), *wanted.values()
+        )
+        found = dict(zip(wanted, answers, strict=True))
+        # A large class takes seconds. The page then has the last list, and fetches the new one.
+        found["work"] = await work(EXTRA_WAIT_S)
         use = {each["name"]: each for each in found["usage"].get("value", {}).get("users", [])}
-        rows = [e | self.activity(e["login"]) | {"use": use.get(e["login"])} for e in students]
+        users = {each.name: each for each in self.db.query(orm.User).options(lazyload("*"))}
+        rows = [
+            e | self.activity(users.get(e["login"])) | {"use": use.get(e["login"])}
+            for e in students
+        ]
         values["join_urls"] = [f"{url}{self.hub.base_url}join" for url in hub_urls(self)]
         values |= {"people": people, "code": seats.code_of(self.db, course)}
         await self.show("class.html", course=course, rows=rows, **found, **values)

@@ -16,6 +16,8 @@ COUNTS |= {"restore": 4, "class": 4, "pool": 3}
 # Handing in never waits for other students' pages, as its time counts.
 SLOTS = {kind: asyncio.Semaphore(count) for kind, count in (COUNTS | {"hand-in": 16}).items()}
 MAX_ANSWER = 2**23
+# A page that has all else waits this long for a part that may be slow. Its next refresh shows that.
+EXTRA_WAIT_S = 0.3
 
 
 def node_file(name: str) -> dict[str, Any]:

@@ -7,7 +7,7 @@ from typing import Any
 from urllib.parse import quote
 
 from jupyterhub.handlers import BaseHandler
-from node import SETTINGS, report
+from node import EXTRA_WAIT_S, SETTINGS, report
 from places import free_for
 from plots import plots_of, ticks_of
 from reasons import explain, of_job
@@ -44,10 +44,12 @@ class ClusterHandler(Page):
                 "mine": report("mine", 5, name),
             }
         if is_admin:
-            wanted |= {"usage": report("usage", 300), "backups": report("backups", 300)}
+            wanted |= {"usage": report("usage", 300), "backups": report("backups", 300, wait_s=0)}
         found: dict[str, Any] = dict(
             zip(wanted, await asyncio.gather(*wanted.values()), strict=True)
         )
+        if is_admin:
+            found["backups"] = await report("backups", 300, wait_s=EXTRA_WAIT_S)
         plots = plots_of(history["series"]) if (history := found["history"].get("value")) else []
         ticks = ticks_of(history["step"] * len(history["series"]["nodes"])) if history else []
         await self.show("cluster.html", **found, plots=plots, ticks=ticks, is_admin=is_admin)
