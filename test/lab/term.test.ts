@@ -1,34 +1,27 @@
 // `make bench SUITE=term`: a lab with all services gets generated users, files and job records, and
 // then ten times as many. WRITE=1 writes what daily work costs at both sizes into the manual.
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { machine, median, writeTable } from '../bench/report.ts'
 import { labSuite } from '../harness.ts'
 import { USB_TARGET, volumeBackupTests } from './acceptance/backups.ts'
 import { ServicesLab } from './acceptance/lab.ts'
-import { sbatch, untilRecorded } from './acceptance/slurm.ts'
-import { importClass } from './acceptance/students.ts'
-import { put } from './agents.ts'
 import { addDisk } from './disks.ts'
 import { converge } from './kubernetes.ts'
 import { brickOf, untilSafe } from './shared.ts'
 import { type Cost, costOf } from './term/cost.ts'
+import { addTeacher, FILL, fillJobs, importStudents, installFill, loginsOf } from './term/data.ts'
 import { FILES_EACH, JOBS_EACH, LIMIT_MS, MEASURES, type Measure } from './term/measures.ts'
-import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/term', { timeoutMs: LIMIT_MS, campaign: true })
 
 const [SMALL, LARGE] = [100, 1000]
-const USERS = ['demo', ...Array.from({ length: LARGE - 1 }, (_, n) => `student.${n}`)]
-const FILL = 'python3 /root/fill.py'
 
 const lab = new ServicesLab()
 const costs = new Map<Measure, Cost[]>()
 
 test.before(async () => {
   await lab.start()
-  const program = readFileSync(new URL('term/fill.py', import.meta.url))
-  for (const node of lab.nodes) await put(node, program, '/root/fill.py')
+  await installFill(lab)
   await untilSafe(lab.cluster, ...lab.nodes)
 })
 
@@ -36,10 +29,7 @@ test.after(() => lab.cluster.started.remove())
 
 test('the cluster gets volumes, an admin and a backup disk', async () => {
   await lab.operator.operated('config enable apps')
-  await lab.operate(
-    'user add teacher --groups class,class-teachers --user-password-file /root/demo-password',
-  )
-  await lab.operator.operated("config set roles.jupyterhub.vars.jupyterhub_admins '[teacher]'")
+  await addTeacher(lab)
   await addDisk(lab.nodes[1], 'usb', 8000)
   assert.match(await lab.operate(`backup setup ${USB_TARGET}`), /^backed up/m)
   // Else it starts by itself, during a measurement.
@@ -49,18 +39,16 @@ test('the cluster gets volumes, an admin and a backup disk', async () => {
 volumeBackupTests(test, lab)
 
 function fillTests(before: number, users: number): void {
-  const added = USERS.slice(before, users).join(' ')
+  const added = loginsOf(users).slice(before)
 
   test(`${users} users: all are imported, and get homes`, async () => {
-    await importClass(lab, users - 1)
-    const count = "$(ls /shared/home | grep -c '^student')"
-    await untilThere(lab.node, `test ${count} = ${users - 1} || ! sleep 5`, LIMIT_MS)
+    await importStudents(lab, users)
   })
 
   test(`${users} users: each gets files`, async () => {
     await Promise.all(
       lab.nodes.map(async (node) =>
-        node.read(`${FILL} files ${await brickOf(node)} ${FILES_EACH} ${added}`),
+        node.read(`${FILL} files ${await brickOf(node)} ${FILES_EACH} ${added.join(' ')}`),
       ),
     )
     const read = await lab.as(`student.${users - 2}`, 'cat term/* | uniq | wc -l')
@@ -68,10 +56,7 @@ function fillTests(before: number, users: number): void {
   })
 
   test(`${users} users: each gets job records`, async () => {
-    const model = await sbatch(lab, 'demo', 'true')
-    await untilRecorded(lab, model, 'COMPLETED')
-    const leader = await lab.cluster.leaderOf('accounting')
-    await leader.read(`${FILL} jobs ${model} ${JOBS_EACH} ${added}`)
+    await fillJobs(lab, JOBS_EACH, added)
     const listed = await lab.as(`student.${users - 2}`, 'sacct -nX -S now-200days | wc -l')
     assert.equal(Number(listed), JOBS_EACH)
   })

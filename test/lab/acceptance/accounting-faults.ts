@@ -7,6 +7,8 @@ import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded } from './slurm.ts'
 
 export const DUMP = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
+export const HELD = '/var/lib/cluster-os-accounting/db/cluster-os-held.sql.gz'
+export const PROGRAM = '/usr/share/cluster-os/tasks/accounting/cluster-os-accounting'
 export const SNAPSHOT =
   '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
 

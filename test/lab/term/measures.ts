@@ -4,10 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { seconds, timed } from '../../bench/ratios.ts'
-import { DUMP, SNAPSHOT } from '../acceptance/accounting-faults.ts'
+import { DUMP, HELD, PROGRAM } from '../acceptance/accounting-faults.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { sbatch, untilRecorded } from '../acceptance/slurm.ts'
 import { converge } from '../kubernetes.ts'
+import type { TestNode } from '../nodes.ts'
 import { until, untilThere } from '../wait.ts'
 
 export const FILES_EACH = 200
@@ -35,11 +36,12 @@ const asDemo = (lab: ServicesLab, script: string): Promise<number> =>
   timed(lab.node, `runuser -l demo -c ${quoteWord(script)}`)
 
 /** The seconds of a login, and then until the page has this text. */
-async function visit(
+export async function visit(
   lab: ServicesLab,
   username: string,
   text?: string,
   path = '/hub/cluster',
+  idleMs = CACHED_MS,
 ): Promise<[number, number]> {
   const hub = await request.newContext({
     baseURL: lab.hubUrl,
@@ -55,7 +57,7 @@ async function visit(
       assert.match((await hub.post('/hub/login?next=/hub/home', { form })).url(), /\d\/hub\/home$/)
     })
     if (text === undefined) return [login, 0]
-    await sleep(CACHED_MS)
+    await sleep(idleMs)
     const page = () => read(path)
     const isShown = async () => (await page()).includes(text)
     return [login, await seconds(() => until(`the page has ${text}`, isShown, page))]
@@ -75,15 +77,21 @@ export async function addUser(lab: ServicesLab): Promise<number> {
   })
 }
 
-async function failOver(lab: ServicesLab): Promise<number> {
-  const leader = await lab.cluster.leaderOf('accounting')
-  const standbys = lab.othersOf(leader)
+/** Until both have the leader's dump, and their databases have nearly all of it. */
+async function untilStandbysFollow(lab: ServicesLab, leader: TestNode): Promise<void> {
+  await leader.read(`runuser -u slurm -- ${PROGRAM} dump`)
   const bytes = Number(await leader.read(`stat -c %s /${DUMP}`))
   console.log(`the dump has ${Math.round(bytes / 2 ** 20)} MiB`)
-  const isCopied = `sleep 1; test $(tar -xzOf ${SNAPSHOT} ${DUMP} | wc -c) -gt ${Math.round(0.99 * bytes)}`
-  for (const node of standbys) await untilThere(node, isCopied, LIMIT_MS)
+  const isHeld = `test $(stat -c %s ${HELD}) -gt ${Math.round(0.9 * bytes)} || ! sleep 5`
+  for (const node of lab.othersOf(leader)) await untilThere(node, isHeld, LIMIT_MS)
+}
+
+export async function failOver(lab: ServicesLab): Promise<number> {
+  const leader = await lab.cluster.leaderOf('accounting')
+  const standbys = lab.othersOf(leader)
+  await untilStandbysFollow(lab, leader)
   await lab.cluster.kill(leader)
-  const time = await seconds(() => untilThere(standbys[0], `${HISTORY} || ! sleep 2`, LIMIT_MS))
+  const time = await seconds(() => untilThere(standbys[0], `${HISTORY} || ! sleep 0.5`, LIMIT_MS))
   await lab.cluster.restart(leader)
   lab.cluster.up = [...lab.nodes]
   await converge(lab.node)
