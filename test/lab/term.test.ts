@@ -9,8 +9,16 @@ import { addDisk } from './disks.ts'
 import { converge } from './kubernetes.ts'
 import { brickOf, untilSafe } from './shared.ts'
 import { type Cost, costOf } from './term/cost.ts'
-import { addTeacher, FILL, fillJobs, importStudents, installFill, loginsOf } from './term/data.ts'
-import { FILES_EACH, JOBS_EACH, LIMIT_MS, MEASURES, type Measure } from './term/measures.ts'
+import {
+  addTeacher,
+  FILL,
+  fillJobs,
+  importStudents,
+  installFill,
+  LIMIT_MS,
+  loginsOf,
+} from './term/data.ts'
+import { FILES_EACH, JOBS_EACH, MEASURES, type Measure } from './term/measures.ts'
 
 const test = labSuite('lab/term', { timeoutMs: LIMIT_MS, campaign: true })
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from cluster_os.system import fsync, read_text
 
-from . import difference, dumps
+from . import changes, difference, dumps
 from .client import OPTIONS, execute, query
 from .common import DATABASE, DUMP, OWN_TOKEN, RECENT, STATE, run, write
 from .parts import Dump, open_dump
@@ -58,9 +58,12 @@ def prepare_for(dump: Path) -> None:
 
 def load() -> None:
     """After the leader's MariaDB has started."""
-    if UNFINISHED.exists():
+    if not UNFINISHED.exists():
+        changes.track(has_changes=True)
+    else:
         if DUMP.exists():
             make_equal(DUMP)
+            changes.track(has_changes=False)
             execute([RECENT.read_bytes() if RECENT.exists() else b""])
             skip_row_numbers()
             write(LOADED, "")
@@ -86,6 +89,7 @@ def finish() -> None:
 
 def make_equal(dump: Path) -> None:
     """Changes only the rows that differ, if it can tell which."""
+    changes.untrack()
     if read_text(OWN_TOKEN):
         dumps.write_whole(REPLACED, earlier=dump)
     with open_dump(REPLACED if read_text(OWN_TOKEN) else HELD) as own, open_dump(dump) as wanted:

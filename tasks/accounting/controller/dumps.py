@@ -12,14 +12,14 @@ from pathlib import Path
 
 from cluster_os.system import Failure, commit, read_text
 
-from . import difference, parts
+from . import changes, difference, parts
 from .client import OPTIONS, piped, query
 from .common import DUMP, DUMP_FAILURE, OWN_TOKEN, RUN, STATE, write
 from .parts import Dump, open_dump
 
 # Outside the dump's folder, so that no snapshot has half a file.
 DRAFT = STATE / "dump.new"
-FORM = "--compact --skip-extended-insert --skip-no-autocommit"
+FORM = "--compact --skip-extended-insert --skip-no-autocommit --skip-triggers"
 # The tables that grow with time. `last_ran` says how far the sums of usage have come.
 HISTORY = re.compile(rb"`.+_(job|step|job_script|job_env|suspend|last_ran|usage_[a-z]+)_table`")
 # Dumps take at most a twentieth of the time.
@@ -50,6 +50,7 @@ def dump(is_urgent: bool) -> None:
             write_whole(DUMP, earlier=DUMP)
             next_due = started + PAUSE_FACTOR * (time.monotonic() - started)
             write(RUN / "dumped", f"{position} {next_due}")
+            changes.forget_dumped()
         DUMP_FAILURE.unlink(missing_ok=True)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from cluster_os.system import Failure, read_text
 
-from . import accounts
+from . import accounts, changes
 from .accounts import Listing, Row
 from .client import query
 from .common import RUN, last_line, run, write
@@ -60,6 +60,7 @@ class Slurmdbd:
     def register(self, cluster_id: int) -> None:
         if {"Cluster": self.cluster} not in self.rows("cluster", "Cluster"):
             run([*self.sacctmgr, "add", "cluster", self.cluster])
+            changes.track(has_changes=True)
         # SLURM 23.11 has no such id.
         if query("show columns from slurm.cluster_table like 'id'"):
             where = f"name='{self.cluster}'"

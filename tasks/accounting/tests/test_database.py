@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from cluster_os.system import Failure
 
-from ..controller import client, common, database, difference, dumps, parts, standby, usage
+from ..controller import changes, client, common, database, difference, dumps, parts, standby, usage
 from ..controller.client import query
 
 PLAIN = b"""create table `a-b_job_table` (job_db_inx bigint unsigned auto_increment primary key);
@@ -34,7 +34,7 @@ delete from user_table where name = 'ada';
 update user_table set name = 'ada' where name = 'bob';
 insert into keyless values (1);"""
 STATE = common.STATE
-MODULES = (client, database, dumps, standby, usage)
+MODULES = (changes, client, database, dumps, standby, usage)
 
 
 class Node:
@@ -109,7 +109,6 @@ def test_a_plain_dump_loads_with_the_later_rows_and_leaves_room_for_lost_ones(
     node.dump.write_bytes(gzip.compress(PLAIN))
     node.dump.with_name("recent-v1.sql").write_text("replace into `a-b_job_table` values (7), (8);")
     with node.leading():
-        database.load()
         query("insert into slurm.`a-b_job_table` values ()")
         rows = query("select group_concat(job_db_inx) from slurm.`a-b_job_table`")
         assert rows == "7,8,1000009"
@@ -179,6 +178,31 @@ def test_a_dump_of_the_accounts_keeps_the_history_and_its_time(nodes: tuple[Node
     with second.leading():
         found = "select count(*) from slurm.c_job_table; select id, name from slurm.user_table"
         assert query(found).split() == ["2000", "2", "ada"]
+
+
+def test_the_list_of_changes_is_complete_after_a_restart_and_a_failover(
+    nodes: tuple[Node, Node],
+) -> None:
+    first, second = nodes
+    listed = "select group_concat(job, '.', step order by job) from cluster_os.changed"
+    lead_and_dump(
+        first,
+        """use slurm;
+        create table c_job_table (job_db_inx bigint primary key, mod_time bigint, time_end bigint);
+        create table c_step_table (job_db_inx bigint, id_step int, time_start int, time_end int);
+        insert into c_job_table values (1, 9, 9), (2, 9, 0), (3, unix_timestamp(), 0);""",
+    )
+    with first.leading():
+        query("update slurm.c_job_table set time_end = 10 where job_db_inx = 2")
+        query("insert into slurm.c_step_table values (4, -5, 9, 10)")
+        assert query(listed) == "2.0,3.0,4.-5"
+        query("update cluster_os.changed set at = 9 where job = 3")
+        dumps.dump(is_urgent=True)
+        assert query(listed) == "2.0,4.-5"
+    assert b"cluster_os" not in gzip.decompress(first.dump.read_bytes())
+    first.dump.with_name("recent-v1.sql").write_text("replace into c_job_table values (5, 9, 9);")
+    with second.leading(after=first):
+        assert query(listed) == "5.0"
 
 
 def test_usage_counts_new_running_and_late_records_once(

@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness.ts'
 import { untilState } from '../jobs.ts'
+import { fillJobs, installFill, untilStandbysFollow } from '../term/data.ts'
 import { until } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { sacct, sbatch, untilRecorded } from './slurm.ts'
 
-export const DUMP = 'var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
-export const HELD = '/var/lib/cluster-os-accounting/db/cluster-os-held.sql.gz'
-export const PROGRAM = '/usr/share/cluster-os/tasks/accounting/cluster-os-accounting'
 export const SNAPSHOT =
   '"$(ls -t /var/lib/cluster-os/state/services/accounting/*-*.tar.gz | head -n 1)"'
 
@@ -75,8 +73,32 @@ function failoverTests(test: Suite, lab: ServicesLab): void {
   )
 }
 
+function standbyTest(test: Suite, lab: ServicesLab): void {
+  test.campaign('with a large history, a new leader loads only the changes', async () => {
+    await installFill(lab)
+    await fillJobs(lab, 10_000, ['other'])
+    const leader = await lab.cluster.leaderOf('accounting')
+    await untilStandbysFollow(lab, leader)
+    const later = await sbatch(lab, 'demo', 'true')
+    await untilRecorded(lab, later, 'COMPLETED')
+    const history = `sacct -nP -u other -S now-200days -o JobID,JobName,End | md5sum`
+    const [node] = lab.othersOf(leader)
+    const [before, since] = [await node.read(history), await node.read('date +@%s')]
+    await lab.cluster.kill(leader)
+    const next = await lab.cluster.leaderOf('accounting')
+    await untilRecorded(lab, later, 'COMPLETED', node)
+    assert.equal(await node.read(history), before)
+    const journal = await next.read(`journalctl -u cluster-os-accounting-db --since ${since}`)
+    assert.match(journal, /loaded the dump's changes/)
+    await lab.cluster.restart(leader)
+    lab.cluster.up = [...lab.nodes]
+    await untilStandbysFollow(lab, next)
+  })
+}
+
 export function accountingFaultTests(test: Suite, lab: ServicesLab): void {
   failoverTests(test, lab)
+  standbyTest(test, lab)
 
   test.campaign(
     'switched off and on again, accounting keeps the queue and the history',

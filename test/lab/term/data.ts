@@ -4,9 +4,13 @@ import type { ServicesLab } from '../acceptance/lab.ts'
 import { sbatch, untilRecorded } from '../acceptance/slurm.ts'
 import { importClass } from '../acceptance/students.ts'
 import { put } from '../agents.ts'
+import type { TestNode } from '../nodes.ts'
 import { untilThere } from '../wait.ts'
-import { LIMIT_MS } from './measures.ts'
 
+const DUMP = '/var/lib/cluster-os-accounting/dump/slurm-v1.sql.gz'
+const HELD = '/var/lib/cluster-os-accounting/db/cluster-os-held.sql.gz'
+const PROGRAM = '/usr/share/cluster-os/tasks/accounting/cluster-os-accounting'
+export const LIMIT_MS = 3_600_000
 export const FILL = 'python3 /root/fill.py'
 
 export const loginsOf = (users: number): string[] => [
@@ -38,4 +42,13 @@ export async function fillJobs(lab: ServicesLab, each: number, logins: string[])
   await untilRecorded(lab, model, 'COMPLETED')
   const leader = await lab.cluster.leaderOf('accounting')
   await leader.read(`${FILL} jobs ${model} ${each} ${logins.join(' ')}`)
+}
+
+/** Until both have the leader's dump, and their databases have nearly all of it. */
+export async function untilStandbysFollow(lab: ServicesLab, leader: TestNode): Promise<void> {
+  await leader.read(`runuser -u slurm -- ${PROGRAM} dump`)
+  const bytes = Number(await leader.read(`stat -c %s ${DUMP}`))
+  console.log(`the dump has ${Math.round(bytes / 2 ** 20)} MiB`)
+  const isHeld = `test $(stat -c %s ${HELD}) -gt ${Math.round(0.9 * bytes)} || ! sleep 5`
+  for (const node of lab.othersOf(leader)) await untilThere(node, isHeld, LIMIT_MS)
 }

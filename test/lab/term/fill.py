@@ -89,7 +89,8 @@ def jobs(model, count, users):
                 create temporary table owner (n int primary key, uid int, association int);
                 insert into owner values {", ".join(owners)};
                 create temporary table model select * from {table} where job_db_inx = {row};
-                {copies(table, changes, source)}""")
+                {copies(table, changes, source)}
+                delete from cluster_os.changed where job between {low << 16} and {(low + BATCH) << 16}""")
 
 
 {"files": files, "jobs": jobs}[sys.argv[1]](sys.argv[2], int(sys.argv[3]), sys.argv[4:])

@@ -4,16 +4,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'playwright-core'
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { seconds, timed } from '../../bench/ratios.ts'
-import { DUMP, HELD, PROGRAM } from '../acceptance/accounting-faults.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { sbatch, untilRecorded } from '../acceptance/slurm.ts'
 import { converge } from '../kubernetes.ts'
-import type { TestNode } from '../nodes.ts'
 import { until, untilThere } from '../wait.ts'
+import { LIMIT_MS, untilStandbysFollow } from './data.ts'
 
 export const FILES_EACH = 200
 export const JOBS_EACH = 1000
-export const LIMIT_MS = 3_600_000
 /** The hub caches status and the lists of jobs for 10 s. */
 const CACHED_MS = 11_000
 const HISTORY = `test $(sacct -nPX -u demo -S now-200days -o JobName | grep -c ^run-) = ${JOBS_EACH}`
@@ -75,15 +73,6 @@ export async function addUser(lab: ServicesLab): Promise<number> {
     await lab.operator.operated(`user add ${name}`)
     assert.equal(await lab.as(name, 'ssh -n -o BatchMode=yes node2 srun whoami'), name)
   })
-}
-
-/** Until both have the leader's dump, and their databases have nearly all of it. */
-async function untilStandbysFollow(lab: ServicesLab, leader: TestNode): Promise<void> {
-  await leader.read(`runuser -u slurm -- ${PROGRAM} dump`)
-  const bytes = Number(await leader.read(`stat -c %s /${DUMP}`))
-  console.log(`the dump has ${Math.round(bytes / 2 ** 20)} MiB`)
-  const isHeld = `test $(stat -c %s ${HELD}) -gt ${Math.round(0.9 * bytes)} || ! sleep 5`
-  for (const node of lab.othersOf(leader)) await untilThere(node, isHeld, LIMIT_MS)
 }
 
 export async function failOver(lab: ServicesLab): Promise<number> {

@@ -1,0 +1,65 @@
+"""A list of the jobs and steps that have changed lately, so that ../commit need not read them all.
+
+Triggers fill it. It is rebuilt at each start of MariaDB, and is in no dump.
+"""
+
+from .client import query
+from .common import DUMP, RUN, write
+
+# It names the tables for which the list is complete.
+TRACKED = RUN / "tracked"
+# More than ../commit looks back before a dump's time.
+MARGIN_S = 60
+# By kind of table: the step of a row, and whether it has changed since a time.
+KINDS = {
+    "job": ("0", "mod_time >= {0} or time_end >= {0}"),
+    "step": ("id_step", "time_start >= {0} or time_end >= {0}"),
+}
+EVENTS = ("insert", "update")
+
+
+def names(statement: str) -> list[str]:
+    return [name.replace("`", "``") for name in query(statement).splitlines()]
+
+
+def untrack() -> None:
+    TRACKED.unlink(missing_ok=True)
+    own = names(
+        "select trigger_name from information_schema.triggers"
+        " where trigger_schema = 'slurm' and action_statement like '%cluster_os.changed%'"
+    )
+    drops = "".join(f"drop trigger slurm.`{name}`;" for name in own)
+    query(f"{drops} drop database if exists cluster_os")
+
+
+def track(has_changes: bool) -> None:
+    """Only while slurmdbd has no transaction. `has_changes`: the dump may lack some rows already."""
+    untrack()
+    found = names(
+        "select table_name from information_schema.columns"
+        " where table_schema = 'slurm' and column_name = 'job_db_inx'"
+    )
+    # Aria locks no rows, so the list cannot bring slurmdbd into a deadlock.
+    sql = """create database cluster_os; create table cluster_os.changed
+        (job bigint unsigned, step bigint, at bigint, primary key (job, step))
+        engine = Aria transactional = 0;"""
+    for kind, (step, is_recent) in KINDS.items():
+        for table in (each for each in found if each.endswith(f"_{kind}_table")):
+            row = f"new.job_db_inx, {'new.' * (kind == 'step')}{step}, unix_timestamp()"
+            for event in EVENTS:
+                sql += f"""create trigger slurm.`{table[:-6]}_{event}` after {event} on slurm.`{table}`
+                    for each row replace into cluster_os.changed values ({row});"""
+            if has_changes:
+                sql += f"""replace into cluster_os.changed select job_db_inx, {step}, unix_timestamp()
+                    from slurm.`{table}` where {is_recent.format(oldest())};"""
+    query(sql)
+    write(TRACKED, "".join(f"{table}\n" for table in found))
+
+
+def oldest() -> int:
+    return int(DUMP.stat().st_mtime) - MARGIN_S if DUMP.exists() else 0
+
+
+def forget_dumped() -> None:
+    if TRACKED.exists():
+        query(f"delete from cluster_os.changed where at < {oldest()}")
