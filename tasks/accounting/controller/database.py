@@ -11,7 +11,7 @@ import secrets
 import shutil
 from pathlib import Path
 
-from cluster_os.system import fsync, read_text
+from cluster_os.system import Failure, fsync, read_text
 
 from . import changes, difference, dumps
 from .client import OPTIONS, execute, query
@@ -98,9 +98,11 @@ def make_equal(dump: Path) -> None:
         fsync(DATABASE)
         old, new = Dump(own), Dump(wanted)
         if difference.is_comparable(old, new):
-            execute(difference.statements(old, new))
-            print("loaded the dump's changes")
-            return
+            try:
+                execute(difference.statements(old, new))
+                return print("loaded the dump's changes")
+            except Failure as failure:
+                print(failure)
     query("drop database if exists slurm; create database slurm")
     with gzip.open(dump) as source:
         execute(iter(lambda: source.read(2**20), b""))
