@@ -108,9 +108,10 @@ export function readSection(heading: string): string {
 export function writeTable(heading: string, lines: readonly string[]): void {
   const table = `${new Date().toISOString().slice(0, 10)}, ${machine()}\n\n${lines.join('\n')}\n`
   const dated = /^\d{4}-\d\d-\d\d, .*\n\n(?:\|.*\n)*/m
+  const before = readSection(heading)
   writeSection(
     heading,
-    readSection(heading).replace(dated, () => table),
+    dated.test(before) ? before.replace(dated, () => table) : `${before}\n${table}`,
   )
 }
 
