@@ -200,8 +200,7 @@ export function regradingTests(test: Suite, lab: CourseLab): void {
   })
 
   test("nbgrader: of two notebooks in one job, the second finds nothing of the first's", async () => {
-    for (const each of ['lise', 'olga'])
-      await lab.as(each, submit(UNTIDY, 'true', 'algebra', 'ps2'))
+    for (const each of ['max', 'olga']) await lab.as(each, submit(UNTIDY, 'true', 'algebra', 'ps2'))
     const script = `cd algebra-shared/teachers; nbgrader collect ps2 --update
       nbgrader autograde ps2 --GradingJobs.sbatch_options=--exclusive
       grep -ho '"found: .*' autograded/*/ps2/p.ipynb; ! pgrep -f '^sleep 4567'`
