@@ -117,6 +117,7 @@ class Service(Controller):
         if member.cluster not in ("", plan.cluster):
             self.forget()
         self.enrol(view, plan, settings)
+        self.grace_s = STARTUP_GRACE_S
         self.start(view, plan, settings)
         self.check(view, plan, settings)
         if not must_keep:

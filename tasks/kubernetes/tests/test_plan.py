@@ -1,12 +1,13 @@
 from dataclasses import asdict, replace
 from types import SimpleNamespace
+from unittest.mock import MagicMock
 
 import pytest
 from cluster_os.system import Waiting
 from cluster_os.view import Change, Node, Servers, View
 
 from ..controller.plan import Plan, current_plan, is_safe, parse_plan
-from ..controller.service import Service
+from ..controller.service import STARTUP_GRACE_S, Service
 
 ID = "0" * 16
 PLAN = Plan(ID, "upstream", 3, 0, ("c", "a", "b"), True)
@@ -65,3 +66,17 @@ def test_the_other_servers_name_one_that_has_returned_and_is_starting():
     service = SimpleNamespace(name="upstream", member=SimpleNamespace(is_server=True))
     with pytest.raises(Waiting, match="waiting for the API server of c$"):
         Service.check_converged(service, view, PLAN, {"distribution": "upstream"}, False)
+
+
+def test_a_node_has_time_to_become_ready_in_the_pass_in_which_it_joins(monkeypatch):
+    settings = dict.fromkeys(["distribution", "left_out", "reserved_cpus", "reserved_mb"], "")
+    monkeypatch.setattr(f"{Service.__module__}.read_settings", lambda: settings)
+    for name in ("write_node_names", "write_file", "share"):
+        monkeypatch.setattr(f"{Service.__module__}.{name}", MagicMock())
+    monkeypatch.setattr(Plan, "save", MagicMock())
+    service = MagicMock(grace_s=0, plan=PLAN)
+    service.name, service.distribution.install.return_value = "upstream", ""
+    service.check.side_effect = Waiting("checked")
+    with pytest.raises(Waiting, match="checked"):
+        Service.step(service, view_with())
+    assert service.grace_s == STARTUP_GRACE_S

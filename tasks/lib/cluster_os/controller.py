@@ -2,14 +2,16 @@
 
 import json
 import os
+import re
 import select
 import signal
 import socket
 import time
 from abc import ABC, abstractmethod
 from contextlib import suppress
+from pathlib import Path
 
-from .system import Failure, Waiting, log
+from .system import Failure, Waiting, log, read_text
 from .view import VERSION, Values, View, parse_view, socket_path
 
 # Views that arrive within this time are handled together.
@@ -21,6 +23,12 @@ OUTAGE_S = 15
 def wake() -> None:
     """Starts a pass of this process's controller, from any thread."""
     os.kill(os.getpid(), signal.SIGHUP)
+
+
+def starved_s() -> float:
+    """The time since the boot in which a program has waited for a CPU. 0 if Linux does not count it."""
+    found = re.search(r"total=(\d+)", read_text(Path("/proc/pressure/cpu")))
+    return int(found[1]) / 1e6 if found else 0
 
 
 def is_pending(environment: Values) -> bool:
@@ -39,6 +47,7 @@ class Controller(ABC):
     environment = ""
 
     _failing_since: float | None = None
+    _starved_before_s: float = 0
     _has_worked = False
     _message: str | None = None
     _retry_s: float = 1
@@ -85,11 +94,14 @@ class Controller(ABC):
         if error is None or isinstance(error, Waiting):
             self._failing_since = None
             return "working" if error else "ready"
-        self._failing_since = self._failing_since or began
+        if self._failing_since is None:
+            self._failing_since, self._starved_before_s = began, starved_s()
         return "failed" if self.is_overdue() or getattr(error, "is_final", False) else "working"
 
     def is_overdue(self) -> bool:
-        return self._has_failed_for(self.grace_s)
+        """Until the service has first worked, time without a free CPU counts a tenth."""
+        starved = 0 if self._has_worked else starved_s() - self._starved_before_s
+        return self._has_failed_for(self.grace_s + 0.9 * starved)
 
     def _has_failed_for(self, seconds: float) -> bool:
         since = self._failing_since

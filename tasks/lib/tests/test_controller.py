@@ -15,6 +15,7 @@ class Raising(Controller):
 
 def test_a_failure_counts_after_the_grace_period_and_waiting_never(monkeypatch):
     controller = Raising()
+    monkeypatch.setattr("cluster_os.controller.starved_s", lambda: 0)
     for now, error, state in [
         (1, Failure("x"), "working"),
         (91, OSError("x"), "failed"),
@@ -23,6 +24,22 @@ def test_a_failure_counts_after_the_grace_period_and_waiting_never(monkeypatch):
         (901, Failure("x"), "working"),
         (902, Failure("x", is_final=True), "failed"),
         (903, None, "ready"),
+    ]:
+        monkeypatch.setattr(time, "monotonic", lambda now=now: now)
+        controller.error = error
+        assert controller.status(View(Node("a", "a", ""), {}))["state"] == state
+
+
+def test_a_first_start_on_a_starved_machine_has_ten_times_as_long(monkeypatch):
+    controller = Raising()
+    monkeypatch.setattr("cluster_os.controller.starved_s", lambda: time.monotonic())
+    for now, error, state in [
+        (1, Failure("x"), "working"),
+        (890, Failure("x"), "working"),
+        (910, Failure("x"), "failed"),
+        (920, None, "ready"),
+        (930, Failure("x"), "working"),
+        (1020, Failure("x"), "failed"),
     ]:
         monkeypatch.setattr(time, "monotonic", lambda now=now: now)
         controller.error = error
