@@ -5,12 +5,16 @@ import { Template, type Value } from '../../shared/value/value.ts'
 import type { Placed, Task } from '../playbook/model.ts'
 import { climbsIn, type HostInfluence } from '../playbook/sources.ts'
 import { freeNames } from '../template/template.ts'
+import type { Found } from './precedence.ts'
 import type { VariableScope } from './scope.ts'
 
 /** Names that lead to values of every kind, those of hosts among them. */
 const DOORS: readonly string[] = ['hostvars', 'ansible_facts', 'vars']
 
 const FROM_HOSTS: readonly string[] = ['facts', 'registered variables']
+
+/** It looks for no item, so that a receipt does not depend on the value. */
+const definitionOf = (name: string, scope: VariableScope): Found | undefined => scope.find(name, '')
 
 /** `task` is where a loop variable comes from. */
 export function isMadeByHost(value: Value, scope: VariableScope, task?: Task): boolean {
@@ -27,8 +31,7 @@ export function isMadeByHost(value: Value, scope: VariableScope, task?: Task): b
     if (seen.has(name)) return false
     seen.add(name)
     if (DOORS.includes(name)) return true
-    // It looks for no item, so that a receipt does not depend on the value.
-    const found = scope.find(name, '')
+    const found = definitionOf(name, scope)
     if (found === undefined) return false
     if (found.isHostMade === true || FROM_HOSTS.includes(found.layer)) return true
     if (found.layer !== 'loop') return visit(found.value)
@@ -58,7 +61,7 @@ export function hostInfluence(
   const named = (name: string): number => {
     if (seen.has(name) || DOORS.includes(name)) return 0
     seen.add(name)
-    const found = scope.find(name)
+    const found = definitionOf(name, scope)
     if (found === undefined || found.isHostMade === true || FROM_HOSTS.includes(found.layer))
       return 0
     return count(found.layer === 'loop' ? (task?.keywords.get('loop')?.value ?? null) : found.value)

@@ -76,7 +76,8 @@ const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][
   ],
   [`{assert: {that: "'a' in cluster_os_other | default(['a'])"}}`, ['cluster_os_other']],
   [
-    `{copy: {src: "{{ 'site.yml' if 'web' in cluster_os_roles }}", dest: "{{ playbook_dir }}/copy"}}`,
+    `{stat: {path: /}, register: top},
+      {copy: {src: "{{ 'site.yml' if 'web' in cluster_os_roles and top.stat.exists }}", dest: "{{ playbook_dir }}/copy"}}`,
     ['cluster_os_roles:web'],
   ],
   ['{debug: {var: cluster_os_roles}}', ['cluster_os_roles']],
