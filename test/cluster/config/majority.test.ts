@@ -24,6 +24,7 @@ function room() {
     full: [] as string[],
     old: [] as string[],
     mute: [] as string[],
+    suspect: [] as string[],
   }
   const stored = new Map<NodeId, ConfigStatement>()
   const handlers = new Map<string, Handler>()
@@ -53,6 +54,7 @@ function room() {
         calls: { add: (kind, handler) => void handlers.set(`${self} ${kind}`, handler) },
         voters: () => IDS,
         isUp: (id) => !state.down.includes(id),
+        alive: () => IDS.filter((id) => ![self, ...state.down, ...state.suspect].includes(id)),
         nameOf: (id) => id,
         signed: () => stored.get(self),
         isValid: () => true,
@@ -69,6 +71,12 @@ test('with two of three voters off, a change is refused, and claims nothing', as
   assert.match((await voters[0].claim(config(1))) ?? '', /too few machines .* switch on b or c$/)
   state.down = ['c']
   assert.equal(await voters[0].claim(config(1, '1')), undefined)
+})
+
+test('a change is also refused before those voters count as dead', async () => {
+  const { state, voters } = room()
+  state.mute = state.suspect = ['b', 'c']
+  assert.match((await voters[0].claim(config(1))) ?? '', /too few machines .* switch on b or c$/)
 })
 
 test('a voter that has missed a confirmed change cannot replace it', async () => {

@@ -18,6 +18,7 @@ import { isStrictKey, publicKeyOf } from '../identity/keys.ts'
 import { TrustStore } from '../identity/trust/trust-store.ts'
 import { HealthMonitor } from '../node/health.ts'
 import { linksBy } from '../node/interfaces.ts'
+import { aliveMembers } from '../node/member-view.ts'
 import { PeerCache, storePeers } from '../node/peer-cache.ts'
 import { type AgentSettings, bySetting, waiting } from '../node/settings.ts'
 import { suite } from '../protocol/crypto/suite.ts'
@@ -193,6 +194,7 @@ class Agent implements ControlPort {
       desired: this.#desired,
       hasMesh: () => this.#settings.mesh,
       roles: () => this.overview.roles(),
+      alive: () => aliveMembers(this.#gossip),
       take: (statement) =>
         this.#driver?.input({ kind: 'statements', statements: [statement] }) ?? false,
       write: () => this.#memory.write(),

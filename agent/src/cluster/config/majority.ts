@@ -18,6 +18,8 @@ export interface MajorityPort {
   /** None before the first election, and without a mesh. */
   readonly voters: () => readonly NodeId[]
   readonly isUp: (id: NodeId) => boolean
+  /** The other members that are up and not suspect. */
+  readonly alive: () => readonly NodeId[]
   readonly nameOf: (id: NodeId) => string
   /** The newest configuration that is known here. */
   readonly signed: () => ConfigStatement | undefined
@@ -62,7 +64,7 @@ export class Majority {
 
   /** Resolves to the reason why this configuration must not be added, if there is one. */
   async claim(config: ConfigStatement): Promise<string | undefined> {
-    const { isValid, signed } = this.#port
+    const { isValid, signed, self, alive } = this.#port
     // Adding it would replace the other one if its digest is lower.
     const other = signed()
     const isRival = other?.body.version === config.body.version && other.digest !== config.digest
@@ -72,9 +74,9 @@ export class Majority {
     const { missing, hasNo } = await this.#askVoters('claim', config)
     if (missing === '') return undefined
     if (hasNo) return OVERTAKEN
-    // Voters that are up and silent may have a broken mesh, which this change has to repair.
-    const [voters, up] = this.#voters()
-    if (hasMajority(voters, new Set(up))) return undefined
+    // Voters that answer only gossip may have a broken mesh, which this change has to repair.
+    const [voters] = this.#voters()
+    if (hasMajority(voters, new Set([self, ...alive()]))) return undefined
     return `too few machines are on to keep it: switch on ${missing}`
   }
 

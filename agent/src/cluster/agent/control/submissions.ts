@@ -19,6 +19,7 @@ export interface SubmissionsPort {
   /** Without it, members can ask each other nothing. */
   readonly hasMesh: () => boolean
   readonly roles: () => RolesView
+  readonly alive: () => readonly NodeId[]
   /** Adds a statement and gossips it. False if the agent is stopping. */
   readonly take: (statement: Statement) => boolean
   /** Stores the statements. Resolves to the reason if that fails. */
@@ -42,6 +43,7 @@ export class Submissions {
       peers: gate.peers,
       voters: () => (port.hasMesh() ? roles().voters.map(({ id }) => id) : []),
       isUp: (id) => voter(id)?.isHere === true,
+      alive: port.alive,
       nameOf: (id) => nameOf(voter(id) ?? { id, hostname: '' }),
       signed: () => trustStore.orders.config,
       isValid: (config) => trustStore.orders.isValid(config),
