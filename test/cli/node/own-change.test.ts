@@ -26,7 +26,7 @@ const services = (all: Record<string, ServiceStatus['health']>): ServiceStatus[]
   }))
 
 /** The lines of `--wait`, without a terminal, for an agent that gives these answers in turn. */
-async function printedWhile(answers: readonly object[], code = 0, flags = {}): Promise<string[]> {
+async function printedWhile(answers: readonly object[], code = 0, flags = {}, more = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'own-change-'))
   const [socket, left] = [join(folder, 'socket'), [...answers]]
   const server = await serveUnix(socket, (_, answer) => {
@@ -35,7 +35,8 @@ async function printedWhile(answers: readonly object[], code = 0, flags = {}): P
   })
   const { said, context } = surround()
   try {
-    assert.equal(await awaitConverged({ socket, ...flags }, context, 2, { changed: USERS }), code)
+    const watched = { changed: USERS, ...more }
+    assert.equal(await awaitConverged({ socket, ...flags }, context, 2, watched), code)
   } finally {
     await server.close()
     rmSync(folder, { recursive: true })
@@ -114,6 +115,19 @@ test('a wait that times out says what it waits for, and a running retry is no fa
     'still waiting for users on a: making the homes',
     'still waiting for web on b: trying again now',
   ])
+})
+
+test("a failure is final when it has lasted by the caller's clock", async () => {
+  const [web] = services({ web: 'failed' })
+  const failing = { config: 2, services: [{ ...web, failed: [{ node: 'a', reason: 'slow' }] }] }
+  const answers = [failing, failing, { config: 2, services: services({ web: 'ok' }) }]
+  for (const [stepMs, code] of [
+    [19_000, 0],
+    [20_000, 2],
+  ] as const) {
+    let nowMs = 0
+    await printedWhile(answers, code, {}, { failureNowMs: () => (nowMs += stepMs) })
+  }
 })
 
 test.run()

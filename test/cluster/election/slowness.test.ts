@@ -65,4 +65,22 @@ test('a late reply extends the lease from the time of its own request', () => {
   }
 })
 
+for (const nodes of [1, 2]) {
+  test(`the only voter of ${nodes} keeps its roles and their terms across a stall`, () => {
+    const world = converged(nodes)
+    const [id, ...others] = world.node(0).election?.voterSets.current?.voters ?? []
+    assert.deepEqual(others, [])
+    const voter = world.nodes.find((node) => node.id === id) ?? assert.fail('no voter')
+    const held = () => NAMES.filter((role) => world.holds(voter, role))
+    const before = held()
+    assert.notDeepEqual(before, [])
+    world.onEvent = (node, { kind }) => assert.ok(node !== voter || kind !== 'ended')
+    world.freeze(voter)
+    watch(world, 6000, [0, 1])
+    world.thaw(voter)
+    watch(world, 50, [0, 1])
+    for (const role of before) assert.ok(held().includes(role), role)
+  })
+}
+
 test.run()

@@ -78,6 +78,8 @@ interface Watched {
   readonly isPerNode?: boolean
   /** The command's own change, which is reported as soon as it is in effect. */
   readonly changed?: readonly ChangedRole[]
+  /** The clock by which a failure has to last. */
+  readonly failureNowMs?: () => number
 }
 
 /** Reasons that say no more than that the playbook has not finished. */
@@ -145,7 +147,7 @@ export async function awaitConverged(
   flags: WaitFlags,
   context: CommandContext,
   version = 0,
-  { role: only, isPerNode = false, changed = [] }: Watched = {},
+  { role: only, isPerNode = false, changed = [], failureNowMs }: Watched = {},
 ): Promise<number> {
   const startMs = systemClock.now()
   const limitMs = waitLimitMs(flags)
@@ -177,7 +179,8 @@ export async function awaitConverged(
     if (isActive && open.length === 0) return 0
     const failing = isActive ? open.filter(({ health }) => health === 'failed') : []
     const isLate = nowMs - startMs >= limitMs
-    const failed = isLate ? failing.filter(isFinal) : failures.lasting(failing, nowMs)
+    const lasting = failures.lasting(failing, failureNowMs?.() ?? nowMs)
+    const failed = isLate ? failing.filter(isFinal) : lasting
     if (failed.length === 0 && !isLate) continue
     for (const { role, failed: reasons } of failed) {
       for (const line of reasonLines(reasons)) say(`${role} has failed on ${line}`)

@@ -22,7 +22,7 @@ import { askTarget, keySteps, type Target } from './keys.ts'
 import { askUntil } from './live.ts'
 import type { SetupFlags } from './options.ts'
 import { configStep, type RunCli, runReported, type Step } from './steps.ts'
-import { handOver, hasCopy, SETUP_HOME } from './take-away.ts'
+import { handOver, hasCopy, hasLogin, SETUP_HOME } from './take-away.ts'
 
 const NOT_HERE = [
   'hosts',
@@ -61,13 +61,16 @@ export async function setupHere(
   if (!hasCopy(dialog)) {
     dialog.say('Enter accepts a [proposal]. Ctrl-C stops.')
     const target = await askTarget(dialog)
-    const code = await runReported(await askSteps(target, password, dialog), dialog, runCli)
+    let code = await runReported(await askSteps(target, password, dialog), dialog, runCli)
+    if (code === 0 && flags.check !== true) {
+      tested = await runReported(lastSteps(target, dialog), dialog, runCli)
+      context.signal.throwIfAborted()
+      // The operator needs the keys also if one of these fails, and a login to fetch them.
+      if (!(await hasLogin(dialog))) code = tested
+    }
     if (code !== 0) dialog.say('', `The setup is not finished. To continue: ${AGAIN}`)
     else if (flags.check === true) dialog.say('', 'No step was run: this was a check.')
     if (code !== 0 || flags.check === true) return code
-    // The operator needs the keys also if one of these fails.
-    tested = await runReported(lastSteps(target, dialog), dialog, runCli)
-    context.signal.throwIfAborted()
   }
   const login = await handOver(dialog)
   await finish(login, tested, dialog, (argv) => runCli(argv, outer))

@@ -24,6 +24,9 @@ const copyOf = ({ state }: Dialog): string => join(COPIES, state.answers.name ??
 export const hasCopy = (dialog: Dialog): boolean =>
   fileKind(join(copyOf(dialog), 'cluster.yml')) !== undefined
 
+export const hasLogin = async ({ state }: Dialog): Promise<boolean> =>
+  (await runProgram(['id', '--', state.answers.user ?? ''], { timeoutMs: LIMIT_MS })).code === 0
+
 async function run(...argv: [string, ...string[]]): Promise<void> {
   const { code, stderr } = await runProgram(argv, { timeoutMs: LIMIT_MS })
   if (code === 0) return

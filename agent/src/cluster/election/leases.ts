@@ -99,10 +99,21 @@ export class LeaderLeases {
 
   /** Ends expired leases. Runs before every input, because the machine may have been suspended. */
   expire(): void {
+    // No other node can be elected without the only voter, so a stall need not abort its work.
+    if (this.#expired().length > 0 && this.#isOnlyVoter) this.#renew()
+    for (const role of this.#expired()) this.end(role, 'lost')
+  }
+
+  #expired(): string[] {
     const { nowMs } = this.#runtime.moment
-    for (const [role, { untilMs, latestMs }] of this.#tenures) {
-      if ((untilMs ?? latestMs) <= nowMs) this.end(role, 'lost')
-    }
+    return [...this.#tenures.values()]
+      .filter(({ untilMs, latestMs }) => (untilMs ?? latestMs) <= nowMs)
+      .map(({ role }) => role)
+  }
+
+  get #isOnlyVoter(): boolean {
+    const voters = this.#port.voterSets.counted.flatMap((set) => set?.voters ?? [])
+    return voters.every((id) => id === this.#runtime.self)
   }
 
   end(role: string, reason: ElectionReason): void {

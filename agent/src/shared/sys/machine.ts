@@ -56,6 +56,10 @@ export const ownCpu = {
   },
 }
 
+/** The time since the boot in which a program has waited for a CPU. 0 if Linux does not count it. */
+export const starvedMs = (): number =>
+  Number(/total=(\d+)/.exec(textOf('/proc/pressure/cpu'))?.[1] ?? 0) / 1000
+
 /** The battery of a mouse or a keyboard has the scope Device. */
 export function hasBattery(folder = '/sys/class/power_supply'): boolean {
   const read = (name: string, file: string): string => textOf(`${folder}/${name}/${file}`).trim()
