@@ -11,6 +11,8 @@ export interface Row {
   readonly unit: 's' | 'MB/s' | 'MiB' | 'ms/s'
   /** Of ours to the peer's: at most this for times and sizes, at least this for rates. */
   readonly target: number
+  /** What the pairs count, if not packets. */
+  readonly counted?: string
   readonly prepare?: () => Promise<void>
   readonly measure: () => Promise<Pair>
 }
@@ -22,12 +24,13 @@ export async function seconds(work: () => Promise<unknown>): Promise<number> {
 }
 
 /** Seconds that a script takes on the node itself. */
-export async function timed(node: TestNode, script: string): Promise<number> {
+export async function timed(node: Pick<TestNode, 'read'>, script: string): Promise<number> {
   const wrapped = `cd /tmp; start=$(date +%s%N); { ${script}; } >/dev/null && echo $(($(date +%s%N) - start))`
   return Number(await node.read(wrapped)) / 1e9
 }
 
-function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]): string {
+function lineOf(row: Row, pairs: readonly Pair[]): string {
+  const { id, title, peer, unit, target, counted = 'packets' } = row
   const [ours, theirs] = [
     median(pairs.map(([own]) => own)),
     median(pairs.map(([, other]) => other)),
@@ -35,7 +38,7 @@ function lineOf({ id, title, peer, unit, target }: Row, pairs: readonly Pair[]):
   const isMet = unit !== 'MB/s' ? ours / theirs <= target : ours / theirs >= target
   const shown = (value: number, side: 0 | 1): string => {
     const packets = pairs.flatMap((pair) => pair[2]?.[side] ?? [])
-    const sent = packets.length > 0 ? `, ${median(packets).toLocaleString('en')} packets` : ''
+    const sent = packets.length > 0 ? `, ${median(packets).toLocaleString('en')} ${counted}` : ''
     return `${Number(value.toPrecision(3))} ${unit}${sent}`
   }
   const goal = `${unit !== 'MB/s' ? 'at most' : 'at least'} ${target.toFixed(2)}: ${isMet ? 'met' : 'missed'}`

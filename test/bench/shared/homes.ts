@@ -3,11 +3,10 @@ import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import type { TestNode } from '../../lab/nodes.ts'
 import { asUser } from '../../lab/shared.ts'
 import { type Pair, type Row, seconds, timed } from '../ratios.ts'
+import { AGAINST_LOCAL, AGAINST_UNLEASED, LOCAL, SOURCES, TOOLS, type Work } from './work.ts'
 
 const HOME = '/shared/home/demo/bench'
 const UNLEASED = '/mnt/unleased/home/demo/bench'
-const LOCAL = '/var/tmp/bench'
-const PACKAGES = 'requests jinja2 pyyaml'
 
 const MEMORY_FILES = 10_000
 
@@ -17,75 +16,12 @@ tr '\\0' '\\n' </proc/$(systemctl show -P MainPID cluster-os-shared)/cmdline |
   grep -ve --no-daemon -e --log-file | sed 's,^/shared$,${folder},' | xargs -d '\\n' env ${variables}`
 /** With a folder of its own, as the library reports its process to the controller there. */
 const WITH_LIBRARY = `$(grep ^LD_PRELOAD= /var/lib/cluster-os-shared/mount.env) CLUSTER_OS_LEASES=${LOCAL}`
-const SOURCES = `set -e; mkdir -p ${LOCAL}/source; cd ${LOCAL}/source
-for n in $(seq 300); do mkdir -p d$((n % 20)); seq $n 900 >d$((n % 20))/f$n; done
-git init -q; git add .; git -c user.name=demo -c user.email=demo@localhost commit -qm files; git gc -q`
-const TOOLS = `set -e; cd ${LOCAL}; test -x tools/bin/pip || python3 -m venv tools
-tools/bin/pip -q install uv; tools/bin/pip -q download -d wheels ${PACKAGES}`
-const OFFLINE = `--no-index --find-links ${LOCAL}/wheels`
-const UV = `${LOCAL}/tools/bin/uv -q --cache-dir ${LOCAL}/uv`
 const APPEND = `import fcntl, sys, time
 log = open(sys.argv[1], "ab", buffering=0)
 for _ in range(100):
     if sys.argv[2] == "reopen": log = open(sys.argv[1], "ab", buffering=0)
     fcntl.flock(log, fcntl.LOCK_EX); log.write(b"line\\n"); fcntl.flock(log, fcntl.LOCK_UN)
     time.sleep(0.002)`
-
-interface Work {
-  readonly id: string
-  readonly title: string
-  /** It runs in a new folder, after `before`. */
-  readonly command: string
-  readonly before?: string
-  /** It needs the wheels and uv, from the package index. */
-  readonly needsTools?: boolean
-}
-
-const VENV = 'python3 -m venv v'
-const CLONE = `git clone -q file://${LOCAL}/source c`
-const INSTALL = `v/bin/python -m pip -q install --no-compile ${OFFLINE} ${PACKAGES}`
-const AGAINST_LOCAL: [Work, target: number][] = [
-  [{ id: 'venv', title: '`python3 -m venv`', command: VENV }, 5],
-  [{ id: 'pip', title: '`pip --version` in it', before: VENV, command: 'v/bin/pip --version' }, 8],
-  [{ id: 'clone', title: '`git clone` of 300 files', command: CLONE }, 30],
-  [
-    {
-      id: 'status',
-      title: '`git status` in them, twice',
-      before: CLONE,
-      command: 'git -C c status && git -C c status',
-    },
-    20,
-  ],
-]
-const AGAINST_UNLEASED: Work[] = [
-  { id: 'install', title: '`pip install`', before: VENV, command: INSTALL, needsTools: true },
-  {
-    id: 'uninstall',
-    title: '`pip uninstall`',
-    before: `${VENV} && ${INSTALL}`,
-    command: `v/bin/python -m pip -q uninstall -y ${PACKAGES}`,
-    needsTools: true,
-  },
-  {
-    id: 'uv',
-    title: '`uv sync`',
-    before: `${UV} init --bare --name p && ${UV} add --no-sync ${OFFLINE} ${PACKAGES}`,
-    command: `${UV} sync --link-mode copy ${OFFLINE}`,
-    needsTools: true,
-  },
-  {
-    id: 'conda',
-    title: '`conda create` of zstd and its libraries',
-    before: `bash -lc 'conda create -qy --download-only -p ./e zstd'`,
-    command: `bash -lc 'conda create -qy --offline -p ./e zstd'`,
-  },
-  {
-    id: 'write',
-    title: 'write 200 MB',
-    command: 'dd if=/dev/zero of=f bs=1M count=200 conv=fsync',
-  },
-]
 
 let folders = 0
 
