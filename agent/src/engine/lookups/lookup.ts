@@ -12,7 +12,7 @@ import { climbsIn, type HostInfluence, type Sources } from '../playbook/sources.
 import type { TemplateContext } from '../template/runtime/context.ts'
 import { Options } from '../template/runtime/options.ts'
 import type { VariableScope } from '../vars/scope.ts'
-import { hostInfluence } from '../vars/untrusted.ts'
+import { definitionOf, hostInfluence } from '../vars/untrusted.ts'
 import { FILE_LOOKUPS, TEMPLATE_OPTIONS } from './files.ts'
 import { FIRST_FOUND_OPTIONS, firstFound } from './first-found.ts'
 import { PASSWORD_OPTIONS, password } from './password.ts'
@@ -130,7 +130,7 @@ function influenceOf(
   const used = new Template(names.map((name) => `{{ ${name} }}`).join(''), at)
   const influence = hostInfluence(used, scope, task)
   // What only the template's own statements know may be anything.
-  if (influence === undefined && names.every((name) => scope.find(name) !== undefined))
+  if (influence === undefined && names.every((name) => definitionOf(name, scope) !== undefined))
     return undefined
   const written = call.literals.reduce((sum, literal) => sum + climbsIn(literal), 0)
   return { authoredClimbs: (influence?.authoredClimbs ?? 0) + written }

@@ -14,7 +14,8 @@ const DOORS: readonly string[] = ['hostvars', 'ansible_facts', 'vars']
 const FROM_HOSTS: readonly string[] = ['facts', 'registered variables']
 
 /** It looks for no item, so that a receipt does not depend on the value. */
-const definitionOf = (name: string, scope: VariableScope): Found | undefined => scope.find(name, '')
+export const definitionOf = (name: string, scope: VariableScope): Found | undefined =>
+  scope.find(name, '')
 
 /** `task` is where a loop variable comes from. */
 export function isMadeByHost(value: Value, scope: VariableScope, task?: Task): boolean {

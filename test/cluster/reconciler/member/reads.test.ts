@@ -80,6 +80,10 @@ const READ_CASES: readonly [task: string, reads: readonly string[] | undefined][
       {copy: {src: "{{ 'site.yml' if 'web' in cluster_os_roles and top.stat.exists }}", dest: "{{ playbook_dir }}/copy"}}`,
     ['cluster_os_roles:web'],
   ],
+  [
+    `{debug: {msg: "{{ lookup('file', 'site.yml' if 'web' in cluster_os_roles else 'other') }}"}}`,
+    ['cluster_os_roles:web'],
+  ],
   ['{debug: {var: cluster_os_roles}}', ['cluster_os_roles']],
   ['{debug: {var: ansible_host}}', ['ansible_host']],
   ['{debug: {var: groups.all}}', INVENTORY],
