@@ -1,6 +1,7 @@
 """A list of the jobs and steps that have changed lately, so that ../commit need not read them all.
 
-Triggers fill it. It is rebuilt at each start of MariaDB, and is in no dump.
+Triggers fill it. It is rebuilt at each start of MariaDB, and is in no dump. Other triggers keep
+large scripts out of the history.
 """
 
 from .client import query
@@ -16,17 +17,29 @@ KINDS = {
     "step": ("id_step", "time_start >= {0} or time_end >= {0}"),
 }
 EVENTS = ("insert", "update")
+# SLURM takes scripts of 4 MiB, of which 64 could make the dump too large to copy.
+MAX_SCRIPT_KIB = 64
+KEPT_SCRIPT = f"""if(length(new.batch_script) > {MAX_SCRIPT_KIB * 1024},
+    '# The history keeps no script of more than {MAX_SCRIPT_KIB} KiB.', new.batch_script)"""
 
 
 def names(statement: str) -> list[str]:
     return [name.replace("`", "``") for name in query(statement).splitlines()]
 
 
+def tables_with(column: str) -> list[str]:
+    return names(
+        "select table_name from information_schema.columns"
+        f" where table_schema = 'slurm' and column_name = '{column}'"
+    )
+
+
 def untrack() -> None:
     TRACKED.unlink(missing_ok=True)
     own = names(
         "select trigger_name from information_schema.triggers"
-        " where trigger_schema = 'slurm' and action_statement like '%cluster_os.changed%'"
+        " where trigger_schema = 'slurm'"
+        " and action_statement rlike 'cluster_os.changed|The history keeps no script'"
     )
     drops = "".join(f"drop trigger slurm.`{name}`;" for name in own)
     query(f"{drops} drop database if exists cluster_os")
@@ -35,10 +48,7 @@ def untrack() -> None:
 def track(has_changes: bool) -> None:
     """Only while slurmdbd has no transaction. `has_changes`: the dump may lack some rows already."""
     untrack()
-    found = names(
-        "select table_name from information_schema.columns"
-        " where table_schema = 'slurm' and column_name = 'job_db_inx'"
-    )
+    found = tables_with("job_db_inx")
     # Aria locks no rows, so the list cannot bring slurmdbd into a deadlock.
     sql = """create database cluster_os; create table cluster_os.changed
         (job bigint unsigned, step bigint, at bigint, primary key (job, step))
@@ -52,6 +62,10 @@ def track(has_changes: bool) -> None:
             if has_changes:
                 sql += f"""replace into cluster_os.changed select job_db_inx, {step}, unix_timestamp()
                     from slurm.`{table}` where {is_recent.format(oldest())};"""
+    for table in (e for e in tables_with("batch_script") if e.endswith("_job_script_table")):
+        for event in EVENTS:
+            sql += f"""create trigger slurm.`{table[:-6]}_{event}` before {event} on slurm.`{table}`
+                for each row set new.batch_script = {KEPT_SCRIPT};"""
     query(sql)
     write(TRACKED, "".join(f"{table}\n" for table in found))
 

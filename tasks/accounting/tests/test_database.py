@@ -230,3 +230,20 @@ def test_usage_counts_new_running_and_late_records_once(
         now += usage.RENEW_S
         usage.sum_earlier_jobs()
         assert usage.sums()["ada"] == {"jobs": 3, "cpu": 2260, "gpu": 0}
+
+
+def test_a_large_script_is_replaced_by_a_note_also_after_a_failover(
+    nodes: tuple[Node, Node],
+) -> None:
+    first, second = nodes
+    table = "slurm.c_job_script_table"
+    columns = "hash_inx int primary key, batch_script longtext charset utf8mb4"
+    lead_and_dump(first, f"create table {table} ({columns})")
+    for node, after in ((first, None), (first, None), (second, first)):
+        with node.leading(after):
+            query(f"""replace into {table} values
+                (1, repeat('a', 65536)), (2, repeat('a', 65537)), (3, null), (4, null);
+                update {table} set batch_script = repeat('ü', 40000) where hash_inx = 3""")
+            kept, *large, none = query(f"select batch_script from {table}").splitlines()
+            assert (kept, none) == ("a" * 65536, "NULL")
+            assert large == 2 * ["# The history keeps no script of more than 64 KiB."]
