@@ -97,6 +97,12 @@ def answer(request: dict[str, Any]) -> object:
         case "passwd":
             if not is_password(account.pw_name, request["old"]):
                 raise Refusal("The current password is wrong.")
+            is_only_key = request["ssh_key"].strip() and not request["ends"]
+            if request["password"] == request["old"] and not is_only_key:
+                raise Refusal(
+                    "The new password is your current one. Choose another. To save only an SSH key, "
+                    'untick "End every other way into my account".'
+                )
             return ask_users("set", request, "user", "password", "ssh_key", "ends")
         case "remains":
             return ask_users("remains", request, "user")

@@ -6,10 +6,12 @@ import type { Suite } from '../../harness.ts'
 import { choosePlace, inBrowser, logIn, newPage, runCell } from '../browser.ts'
 import { all, holdAccess } from '../held-access.ts'
 import { askHub } from '../hub-login.ts'
+import { untilPassword } from '../logins.ts'
 import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 import { follow, PASSWORD, save } from './students.ts'
 
+const CHANGED_PASSWORD = 'another one'
 const CLASS = '/hub/class/optics'
 const ADMINS = 'config set --no-wait roles.jupyterhub.vars.jupyterhub_admins'
 const SSH =
@@ -272,7 +274,7 @@ function changeTests(test: Suite, lab: ServicesLab): void {
       const copy = await newPage(browser, lab.hubUrl)
       await copy.context().addCookies(await context.cookies())
       await hub.goto('/hub/password')
-      await save(hub, { old: PASSWORD, password: PASSWORD, again: PASSWORD })
+      await save(hub, { old: PASSWORD, password: CHANGED_PASSWORD, again: CHANGED_PASSWORD })
       assert.match(
         await hub.innerText('#saved'),
         new RegExp(`job ${held.running} on node\\d: essay`),
@@ -288,6 +290,10 @@ function changeTests(test: Suite, lab: ServicesLab): void {
       await hub.getByText('in ~/.ssh/authorized_keys').waitFor()
       await untilThere(lab.node, `${SSH} true`)
       await lab.as('vera', `scontrol release ${held.waiting}; scancel --me`)
+      await hub.goto('/hub/password')
+      await hub.uncheck('#ends')
+      await save(hub, { old: CHANGED_PASSWORD, password: PASSWORD, again: PASSWORD })
+      await untilPassword(lab.nodes, 'vera', PASSWORD)
     }))
 }
 
