@@ -13,7 +13,7 @@ const [path = ''] = process.argv.slice(2)
 if (path.includes('tasks/accounting/')) await ensurePrograms(MARIADB)
 const seed = process.env['SEED'] ? [`--hypothesis-seed=${process.env['SEED']}`] : []
 const words = ['-Bm', 'pytest', '-q', '--color=no', '--tb=short', ...seed, path]
-const groups = path.includes('tasks/nbgrader/') ? ['dev', 'nbgrader'] : ['dev']
+const groups = /tasks\/(?:nbgrader|jupyterhub)\//.test(path) ? ['dev', 'nbgrader'] : ['dev']
 const folders = await Promise.all(groups.map((each) => ensurePythonTools(each)))
 const env = { ...process.env, PYTHONPATH: folders.join(':') }
 process.exitCode = spawnSync(PYTHON, words, { env, stdio: 'inherit' }).status ?? 1

@@ -3,6 +3,7 @@
 import asyncio
 import os
 import re
+import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -16,6 +17,7 @@ from jupyter_server.services.contents.filecheckpoints import AsyncFileCheckpoint
 from tornado import web
 
 HANDED_IN = re.compile(r"/shared/groups/[^/]+/hand-in/")
+UPLOADING = ".uploading"
 
 
 class FilesThroughLinks(AuthenticatedFileHandler):
@@ -56,6 +58,34 @@ class CourseContents(ContentsWithTrash):
         else:
             with super().atomic_writing(os_path, text=text, **more) as file:
                 yield file
+
+    async def save(self, model: dict[str, Any], path: str = "") -> Any:
+        """A large upload comes in chunks: 1, 2 and so on, then -1. Until then it has another name."""
+        path, chunk = path.strip("/"), model.get("chunk")
+        file = Path(self._get_os_path(path))
+        if chunk is None or not os.access(file.parent, os.W_OK):
+            return await super().save(model, path)
+        draft = Path(self._get_os_path(path + UPLOADING))
+        with self.perm_to_403(str(file)):
+            if chunk == 1:
+                # It may be another user's file, or a link.
+                draft.unlink(missing_ok=True)
+            elif not draft.exists():
+                raise web.HTTPError(400, "The start of %s is gone. Upload it again.", path)
+            saved = await super().save(model, path + UPLOADING)
+            if chunk != -1:
+                return saved
+            await asyncio.to_thread(self.finish_upload, draft, file)
+        return await self.get(path, content=False)
+
+    def finish_upload(self, draft: Path, file: Path) -> None:
+        if os.path.lexists(file):
+            # It keeps its owner, mode and links.
+            with draft.open("rb") as source, self.atomic_writing(str(file), text=False) as target:
+                shutil.copyfileobj(source, target)
+            draft.unlink()
+        else:
+            draft.rename(file)
 
     async def rename_file(self, old_path: str, new_path: str) -> None:
         if os.path.lexists(path := Path(self._get_os_path(old_path.strip("/")))):
