@@ -19,7 +19,11 @@ export function renderHelp(folder: string): Map<string, Buffer> {
   }
   const marked = new Marked(gfmHeadingId(), { walkTokens })
   for (const page of pages) {
-    const html = marked.parse(readFileSync(join(folder, page), 'utf8'), { async: false })
+    const html = marked
+      .parse(readFileSync(join(folder, page), 'utf8'), { async: false })
+      // As on the hub's other pages: on a phone a table scrolls, and the page does not.
+      .replaceAll('<table>', '<div class="table-responsive" tabindex="0"><table>')
+      .replaceAll('</table>\n', '</table>\n</div>')
     files.set(page.replace('.md', '.html'), Buffer.from(html))
   }
   return files

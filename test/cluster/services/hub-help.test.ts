@@ -19,6 +19,12 @@ test('every link, anchor and image of the rendered pages is served', () => {
   }
 })
 
+test('a wide table scrolls by itself, and does not widen the page', () => {
+  const page = String(renderHelp(join(ROOT, 'docs/use')).get('jobs.html'))
+  const wrapped = page.match(/<div class="table-responsive"[^>]*><table>[^]*?<\/table>\n<\/div>/g)
+  assert.equal(wrapped?.length, page.split('<table>').length - 1)
+})
+
 test('a link that the hub could not serve fails the build', () => {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-os-help-'))
   try {
