@@ -109,10 +109,13 @@ class ClusterSpawner(WrapSpawner):
         outlooks = free.outlooks(asked)
         where = asked["where"] or sizes.best_place(outlooks, is_small(asked))
         options: dict[str, Any] = asked | {"where": where}
-        if not options["where"]:
-            raise ErrorPage("No node is large enough for that.")
-        if outlooks[options["where"]] == "never":
-            raise ErrorPage(f"No node of {PLACES[options['where']]} is large enough for that.")
+        if not where or outlooks[where] == "never":
+            places = [where] if where else list(PLACES)
+            advice = sizes.nearest(
+                asked, lambda size: any(free.outlooks(size)[each] != "never" for each in places)
+            )
+            node = f"node of {PLACES[where]}" if where else "node"
+            raise ErrorPage(f"No {node} is large enough for that.{advice}")
         others = [e for e in self.user.spawners.values() if e is not self and e.active and e.chosen]
         running = [each.chosen["options"] for each in others]
         # The self-test is no user.

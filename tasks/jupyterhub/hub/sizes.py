@@ -1,6 +1,8 @@
 """What a notebook may ask for, and where it fits."""
 
 import math
+from bisect import bisect_left
+from collections.abc import Callable
 from typing import Any
 
 Size = dict[str, float]
@@ -56,6 +58,31 @@ def above_limit(size: Size, running: list[Size], limits: dict[str, float]) -> st
 
 def fits(size: Size, room: Size) -> bool:
     return all(size[key] <= room[key] for key in UNITS)
+
+
+def nearest(asked: Size, is_possible: Callable[[Size], bool]) -> str:
+    """A sentence with the most of this size that fits: GPUs first, then memory. Empty: none does."""
+    fields = number_fields(asked.get("hours", 1))
+    size = asked | {key: fields[key][2] for key in UNITS}
+    if not is_possible(size):
+        return ""
+
+    def most_of(key: str) -> float:
+        least, step = size[key], fields[key][4]
+        steps = range(1, int((asked[key] - least) / step) + 1)
+        fitting = bisect_left(
+            steps, True, key=lambda n: not is_possible(size | {key: least + n * step})
+        )
+        return least + fitting * step
+
+    for key in reversed(UNITS):
+        size[key] = most_of(key)
+    amounts = [
+        f"{size[key]:g} {unit.removesuffix('s') if size[key] == 1 else unit}"
+        for key, unit in UNITS.items()
+        if size[key]
+    ]
+    return f" The nearest size that fits: {', '.join(amounts)}."
 
 
 def outlook(size: Size, nodes: Nodes) -> str:

@@ -78,3 +78,22 @@ def test_with_hyper_threading_a_notebook_in_slurm_takes_a_whole_core():
     starts = 2 * [size(0.5)]
     [after] = sizes.after_starts([node(6) | {"threads": 2}], starts)
     assert after["free"]["cpus"] == 2
+
+
+@pytest.mark.parametrize(
+    ("asked", "advice"),
+    [
+        (size(64), "8 CPUs, 1 GiB of memory"),
+        (size(2, 500), "2 CPUs, 31.5 GiB of memory"),
+        (size(8, 2, 4), "4 CPUs, 2 GiB of memory, 1 GPU"),
+        (size(64, 500), "4 CPUs, 31.5 GiB of memory"),
+    ],
+)
+def test_a_refusal_names_the_nearest_size_that_fits_one_node(asked, advice):
+    rooms = [size(8, 7.7), size(4, 31.9, 1)]
+    text = sizes.nearest(asked, lambda each: any(sizes.fits(each, room) for room in rooms))
+    assert text == f" The nearest size that fits: {advice}."
+
+
+def test_a_refusal_names_no_size_if_none_fits():
+    assert sizes.nearest(size(2), lambda _: False) == ""

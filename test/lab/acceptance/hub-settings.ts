@@ -134,7 +134,10 @@ function notebookSettingTests(test: Suite, lab: ServicesLab): void {
       await page.check('#custom')
       await page.fill('#cpus', '64')
       await page.getByRole('button', { name: 'Start' }).click()
-      assert.match(await page.innerText('.spawn-error-msg'), /No node is large/)
+      assert.match(await page.innerText('.spawn-error-msg'), /No node is large.*nearest size/)
+      await page.waitForLoadState()
+      assert.equal(await page.inputValue('#cpus'), '64')
+      await page.check('#size1')
       await startNotebook(page, 'Kubernetes', 'demo')
       assert.match(page.url(), /^https:\/\/demo\.hub\.lab\.test:30443\//)
       const work = "import time; print('began', flush=True); time.sleep(150); open('woke', 'w')"
