@@ -36,6 +36,9 @@
     - name: Remove the handouts from Git's settings
       blockinfile: {path: /etc/gitconfig, marker: "# {mark} handouts of the role {{ shared_name }}", state: absent, create: true, mode: "0644"}
 
+    - name: Remove the profile from commands over SSH
+      lineinfile: {path: /etc/bash.bashrc, line: "{{ shared_bashrc }}", state: absent}
+
     - name: Remove the lists of trusted repositories
       file: {path: "{{ item }}", state: absent}
       loop: ["{{ shared_handouts }}", "/etc/{{ shared_unit }}-projects.gitconfig"]

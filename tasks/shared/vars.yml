@@ -11,6 +11,9 @@ shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
 # Written by the controller.
 shared_handouts: /etc/{{ shared_unit }}-handouts.gitconfig
+# `ssh NODE COMMAND` reads only /etc/bash.bashrc. A shell on a terminal has the profile from its login.
+shared_bashrc: >-
+  case $- in *i*) ;; *) test ! -r /etc/profile.d/{{ shared_unit }}.sh || . /etc/profile.d/{{ shared_unit }}.sh ;; esac
 shared_is_nfs: "{{ role_settings.shared_nfs != '' }}"
 shared_packages: "{{ ['python3', 'nfs-common' if shared_is_nfs else 'glusterfs-server'] }}"
 shared_has_leases: "{{ role_settings.shared_folder_leases and not shared_is_nfs }}"
