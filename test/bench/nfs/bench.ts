@@ -29,7 +29,8 @@ async function mountHomes(node: TestNode, guest: Guest): Promise<void> {
   // The guest is no container: it has the node's rights.
   await node.read('nft flush chain inet cluster_os_shared containers')
   await guest.read(`set -e; mkdir /mnt/shared /run/leases; echo ${2 ** 31} >/run/leases/lease-until
-    ${library} CLUSTER_OS_LEASES=/run/leases ${words.join(' ')} --log-file=/run/log; test -s /run/leases/waits`)
+    ${library} CLUSTER_OS_LEASES=/run/leases ${words.join(' ')} --log-file=/run/log
+    ls /mnt/shared; test -s /run/leases/waits`)
 }
 
 function rowOf(guest: Guest, uid: string, work: Work): Row {

@@ -7,6 +7,8 @@ import { untilThere } from '../../lab/wait.ts'
 
 const FOLDER = '/var/tmp/guest'
 const [NODE, GUEST] = ['192.168.77.1', '192.168.77.2']
+/** The firewall lets virtual machines of the node reach the mesh by this name. */
+const TAP = 'virbr0'
 const SSH = `ssh -qi ${FOLDER}/key -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null ${GUEST}`
 
 const initOf = (mtu: string): string => `#!/bin/sh
@@ -22,7 +24,7 @@ exec /usr/sbin/sshd -D -f /dev/null -o AuthorizedKeysFile=${FOLDER}/key.pub -o S
 /** The last segment of each request has the flag PSH. */
 const RULES = `table ip guest {
   set requests { type ipv4_addr; flags dynamic; counter; }
-  chain count { type filter hook prerouting priority 0; iifname uml0 ip daddr != ${NODE} tcp flags psh add @requests { ip daddr }; }
+  chain count { type filter hook prerouting priority 0; iifname ${TAP} ip daddr != ${NODE} tcp flags psh add @requests { ip daddr }; }
   chain in { type nat hook prerouting priority -100; iifname cos0 tcp dport 2049 dnat to ${GUEST}; }
   chain out { type nat hook postrouting priority 100; ip saddr ${GUEST} masquerade; }
 }`
@@ -41,13 +43,13 @@ export class Guest {
       mkdir -p ${FOLDER}/memory; cd ${FOLDER}; apt-get -qq update
       apt-get -qqy install --no-install-recommends user-mode-linux nfs-kernel-server kmod
       ssh-keygen -qt ed25519 -N '' -f key; truncate --size 8G disk
-      ip link show uml0 || { ip tuntap add uml0 mode tap; ip addr add ${NODE}/24 dev uml0; }
-      ip link set uml0 up; nft destroy table ip guest; nft ${quoteWord(RULES)}`)
+      ip link show ${TAP} || { ip tuntap add ${TAP} mode tap; ip addr add ${NODE}/24 dev ${TAP}; }
+      ip link set ${TAP} up; nft destroy table ip guest; nft ${quoteWord(RULES)}`)
     const init = initOf(await node.read('cat /sys/class/net/cos0/mtu'))
     await put(node, Buffer.from(init), `${FOLDER}/init`)
-    await node.read(`chmod +x ${FOLDER}/init; systemd-run --unit guest -E TMPDIR=${FOLDER}/memory \
+    await node.read(`chmod +x ${FOLDER}/init; systemd-run --unit guest -p KillSignal=KILL -E HOME=${FOLDER} -E TMPDIR=${FOLDER}/memory \
       -p TemporaryFileSystem=${FOLDER}/memory linux.uml mem=1500M rootfstype=hostfs rw quiet \
-      init=${FOLDER}/init ubd0=${FOLDER}/disk vec0:transport=tap,ifname=uml0 con=null con0=null,fd:1`)
+      init=${FOLDER}/init ubd0=${FOLDER}/disk vec0:transport=tap,ifname=${TAP} con=null con0=null,fd:1`)
     await untilThere(node, `${SSH} true`)
     return guest
   }

@@ -4,8 +4,10 @@
 //   node test/bench/notebooks/bench.ts ROUNDS ROWS [--write]
 import { ServicesLab } from '../../lab/acceptance/lab.ts'
 import { type Pair, runRows, timed } from '../ratios.ts'
+import { classRow } from './class.ts'
 
 const BIN = '$(echo /opt/cluster-os/envs/role.jupyter/*/bin)'
+const LAB = `${BIN}/jupyter-lab --no-browser --LabApp.news_url=None --LabApp.extension_manager=readonly --LanguageServerManager.autodetect=False`
 const BY_HAND = { peer: '`jupyter-lab` by hand', unit: 's', target: 2 } as const
 
 const lab = new ServicesLab()
@@ -14,8 +16,7 @@ async function notebook(where: string): Promise<Pair> {
   const last = lab.nodes[2]
   const script = '/usr/share/cluster-os/tasks/jupyterhub/hub/run_cell.py'
   const { stderr } = await last.sh(`${BIN}/python -IB ${script} demo ${where} pass`)
-  const byHand = `${BIN}/jupyter-lab --no-browser --port 8899 --LabApp.news_url=None --LabApp.extension_manager=readonly`
-  const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory ~demo ${byHand}`
+  const start = `systemd-run --quiet --collect --unit by-hand --uid demo --working-directory ~demo ${LAB} --port 8899`
   const peer = await timed(
     last,
     `${start}; until busybox wget -qO- http://127.0.0.1:8899/api 2>&-; do sleep 0.1; done`,
@@ -39,6 +40,7 @@ try {
       measure: () => notebook('slurm'),
       ...BY_HAND,
     },
+    classRow(lab, LAB),
   ])
 } finally {
   await lab.cluster.started.remove()
