@@ -125,9 +125,17 @@ def note(pid: str, others: list[Node], is_actor: bool) -> str:
     return listed and f"small files are slow until folder leases work on {listed}"
 
 
-def warnings() -> list[dict[str, str]]:
+def warnings(pid: str) -> list[dict[str, str]]:
     """Without the library, the mount lacks more than speed."""
-    if library().exists() or not BUILD_ERROR.exists():
+    if not library().exists() and BUILD_ERROR.exists():
+        why = "its library could not be compiled"
+        fix = "install gcc and libc6-dev there; it tries again by itself"
+    elif pid and all(needs_remount(has_leases, pid) for has_leases in (True, False)):
+        why = "its mount lacks the current library"
+        fix = (
+            "it is mounted again when no job, login or pod uses it; to empty a node: "
+            "cluster-os maintenance NODE"
+        )
+    else:
         return []
-    what = "NODE: its library could not be compiled, so appends and SQLite's WAL are not protected"
-    return [{"what": what, "fix": "install gcc and libc6-dev there; it tries again by itself"}]
+    return [{"what": f"NODE: {why}, so appends and SQLite's WAL are not protected", "fix": fix}]

@@ -150,7 +150,7 @@ def published(
     if units.is_outdated(view):
         values["outdated"] = True
         values.setdefault("protection", {"warnings": []})["warnings"].append(OUTDATED)
-    if unprotected := leases.warnings():
+    if unprotected := leases.warnings(pid):
         values.setdefault("protection", {"warnings": []})["warnings"] += unprotected
     notes = [volume_status(view, state, health), protection.heal.note.result, *home_notes(view)]
     notes.append(protection.partner.note)

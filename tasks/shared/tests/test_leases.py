@@ -2,6 +2,7 @@
 
 import os
 import re
+from subprocess import PIPE, Popen
 
 import pytest
 
@@ -87,3 +88,16 @@ def test_one_node_names_those_that_keep_the_cluster_slow():
     assert leases.note("", others, True).endswith("work on n2, n3")
     assert leases.note("", others, False).endswith("work on n3")
     assert leases.note("", [], True) == ""
+
+
+@pytest.mark.parametrize(("name", "count"), [("native.so", 0), ("earlier.so", 1)])
+def test_status_warns_while_the_mount_has_another_library(name: str, count: int) -> None:
+    leases.library().touch()
+    env = {"LD_PRELOAD": str(leases.library().with_name(name))}
+    with Popen(["/bin/cat"], stdin=PIPE, stdout=PIPE, stderr=PIPE, env=env) as mount:
+        assert mount.stdin and mount.stdout
+        os.write(mount.stdin.fileno(), b"started\n")
+        mount.stdout.readline()
+        found = leases.warnings(str(mount.pid))
+    assert ["SQLite" in each["what"] for each in found] == [True] * count
+    assert leases.warnings("") == []
