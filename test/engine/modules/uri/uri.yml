@@ -82,3 +82,14 @@
   params: { url: "http://h/", method: "GET X" }
   state: {}
   expect: { status: failed, message: method must contain only letters }
+- name: masks the password where the response repeats it
+  params: { url: "http://h/", user: u, password: sesame, force_basic_auth: true, return_content: true }
+  state: {}
+  answers: [{ stdout: "0 1 69 49 x y - z -\n\nHTTP/1.1 401 No sesame\nContent-Type: application/json\nX-Echo: sesame\n{\"sent\": [\"sesame\", \"u:sesame!\"], \"is_sesame\": 1}" }]
+  expect:
+    status: failed
+    message: "Status code was 401 and not [200]: HTTP Error 401: No ********"
+    result:
+      x_echo: VALUE_SPECIFIED_IN_NO_LOG_PARAMETER
+      json: { sent: [VALUE_SPECIFIED_IN_NO_LOG_PARAMETER, "u:********!"], "is_********": 1 }
+      content: '{"sent": ["********", "u:********!"], "is_********": 1}'

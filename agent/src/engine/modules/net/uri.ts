@@ -82,6 +82,7 @@ export const uri = defineModule({
   delay: 1`,
   notes: [
     'The host needs curl, wget or python3. The URL, body and password never appear on a command line.',
+    'url_password is masked wherever the result repeats it.',
     'A redirect to another server gets neither password nor cookies.',
   ],
   probe: async (params, context) => {
@@ -116,11 +117,24 @@ export const uri = defineModule({
         const send = (script: string) => waiting.pop() ?? runNow(context, script)
         const answer = await exchange(async (script) => send(script), request, options)
         if (answer === undefined) return { failure: 'the redirect was not followed' }
-        return judge(params, context, answer)
+        return masked(await judge(params, context, answer), params.url_password) as Completion
       },
     }
   },
 })
+
+/** The texts of a value with the password masked, in Ansible's words. A server may repeat it. */
+function masked(value: unknown, password: string | undefined): unknown {
+  if (!password) return value
+  const mask = (each: unknown): unknown => masked(each, password)
+  if (value === password) return 'VALUE_SPECIFIED_IN_NO_LOG_PARAMETER'
+  if (typeof value === 'string') return value.replaceAll(password, '********')
+  if (Array.isArray(value)) return value.map(mask)
+  // A Map is the server's JSON. The keys of a plain object are the names of the result.
+  if (value instanceof Map) return new Map([...value].map(([key, each]) => [mask(key), mask(each)]))
+  if (value?.constructor !== Object) return value
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, mask(each)]))
+}
 
 /** The script comes by standard input: no other user of the host sees it. */
 function shellOf(script: string): ExecRequest {
