@@ -20,6 +20,7 @@ users_request:
   modules:
     - [cluster_os.system, "{{ lookup('file', '../lib/cluster_os/system.py') }}"]
     - [cluster_os.class_changes, "{{ lookup('file', '../lib/cluster_os/class_changes.py') }}"]
+    - [cluster_os.days, "{{ lookup('file', '../lib/cluster_os/days.py') }}"]
     - [controller, ""]
     - [controller.survey, "{{ lookup('file', 'controller/survey.py') }}"]
     - [controller.changes, "{{ lookup('file', 'controller/changes.py') }}"]

@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass, replace
 from urllib.parse import quote
 
+from cluster_os.days import today
 from cluster_os.kubernetes import Client, kubeconfig_of
 from cluster_os.system import Failure, log, write_file
 
@@ -46,7 +47,7 @@ class User:
 
     @property
     def is_current(self) -> bool:
-        return not self.expires or time.strftime("%Y-%m-%d", time.gmtime()) <= self.expires
+        return not self.expires or today() <= self.expires
 
 
 def apply(api: Client, namespace: str, kind: str, body: Object, version: str = "v1") -> None:

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+from cluster_os.days import utc_offset_s
 from cluster_os.hand_in import TEACHERS
 from cluster_os.system import read_json, write_file
 from cluster_os.view import Values
@@ -49,5 +50,7 @@ def write_accounts(users: list[Values], homes: str) -> None:
     write_file(ACCOUNTS / "gids-v1.json", json.dumps(own_gids), 0o644)
     resets = {user["name"]: user["reset"] for user in users if user.get("reset")}
     write_file(ACCOUNTS / "resets-v1.json", json.dumps(resets), 0o644)
+    # The pod does not have the node's zone.
+    write_file(ACCOUNTS / "zone-v1.json", json.dumps({"utc_offset_s": utc_offset_s()}), 0o644)
     write_file(LAST_DAYS, json.dumps(last_days) + "\n", 0o644)
     write_file(USERS, json.dumps({"users": uids}))

@@ -3,11 +3,11 @@
 import os
 import pwd
 import subprocess
-import time
 from pathlib import Path
 from typing import Any
 
 from cluster_os import wire
+from cluster_os.days import today
 from cluster_os.system import Refusal, read_json
 from cluster_os.view import read_view
 
@@ -27,7 +27,7 @@ def last_day_of(name: str) -> str:
 
 def account_of(name: str, may_be_expired: bool = False) -> Account:
     uid = settings()["users"].get(name)
-    has_ended = last_day_of(name) < time.strftime("%Y-%m-%d", time.gmtime()) and not may_be_expired
+    has_ended = last_day_of(name) < today() and not may_be_expired
     # A local account of the same name is somebody else.
     if has_ended or not isinstance(uid, int) or uid < 1000 or pwd.getpwnam(name).pw_uid != uid:
         raise Refusal("no such user")

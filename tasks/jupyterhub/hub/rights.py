@@ -82,7 +82,9 @@ class Sweep:
         self.db.commit()
 
     async def __call__(self) -> None:
-        days, today = json.loads(LAST_DAYS.read_text()), time.strftime("%Y-%m-%d", time.gmtime())
+        days = json.loads(LAST_DAYS.read_text())
+        offset_s = node_file("zone-v1.json").get("utc_offset_s", 0)
+        today = time.strftime("%Y-%m-%d", time.gmtime(time.time() + offset_s))
         names = {name for (name,) in self.db.query(orm.User.name)}
         gone = {name for name in names if days.get(name, "") < today}
         self.ended &= gone

@@ -2,9 +2,10 @@
 
 import hashlib
 import hmac
-import time
 from collections.abc import Container
 from dataclasses import dataclass
+
+from cluster_os.days import today
 
 
 @dataclass(frozen=True)
@@ -23,7 +24,7 @@ class Account:
 
     @property
     def is_active(self) -> bool:
-        return not self.expires or time.strftime("%Y-%m-%d", time.gmtime()) <= self.expires
+        return not self.expires or today() <= self.expires
 
     def is_invited_by(self, token: str) -> bool:
         return not self.password and hmac.compare_digest(self.invitation[-32:], digest(token))

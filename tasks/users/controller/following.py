@@ -4,6 +4,7 @@ import json
 import time
 
 from cluster_os.class_changes import with_class_changes
+from cluster_os.days import today
 from cluster_os.system import Failure, log, read_json, write_file
 from cluster_os.view import View
 
@@ -39,7 +40,7 @@ class Following:
         if settings is None:
             raise Failure("the playbook has not written the settings on this node")
         changes = self._desk.changes(view.users)
-        inputs = view.users, changes, settings, view.revision
+        inputs = view.users, changes, settings, view.revision, today()
         if (inputs, stamps()) == self._checked[0] and time.monotonic() < self._checked[1]:
             return []
         self._checked = None, 0

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from cluster_os import wire
 from cluster_os.controller import Controller, wake
+from cluster_os.days import until_midnight_s
 from cluster_os.logins import CURRENT
 from cluster_os.system import Failure, read_json, write_file
 from cluster_os.view import Node, Values, View, known_fields
@@ -76,7 +77,7 @@ class Logins(Controller):
         if not self.failure:
             self.exchange_all()
         # Accounts expire at midnight.
-        self.interval_s = PEER_S if self.failure else min(60, 86400 - time.time() % 86400)
+        self.interval_s = PEER_S if self.failure else min(60, until_midnight_s())
         if problems := [*self.clashes.values(), *failures]:
             raise Failure("; ".join(problems), is_final=True)
 

@@ -8,6 +8,7 @@ from datetime import date
 from pathlib import Path
 from typing import Any
 
+from cluster_os.days import today, utc_offset_s
 from cluster_os.system import ACCOUNTS, read_text
 
 User = dict[str, Any]
@@ -137,10 +138,14 @@ class Survey:
 
 
 def first_day_without(user: User) -> int:
-    """In days since 1970, as in /etc/shadow."""
+    """In days since 1970, as in /etc/shadow. PAM counts them in UTC, so the end of the last day is
+    rounded up until it has come, and down after that."""
     if "expires" not in user:
         return NEVER
-    return (date.fromisoformat(user["expires"]) - date(1970, 1, 1)).days + 1
+    day = (date.fromisoformat(user["expires"]) - date(1970, 1, 1)).days + 1
+    if today() <= user["expires"]:
+        return day + (utc_offset_s() < 0)
+    return day - (utc_offset_s() > 0)
 
 
 def home_moves(user: User) -> list[tuple[Path, Path]]:

@@ -30,7 +30,7 @@ export interface User {
   readonly student_number?: string
   /** The course whose teachers may give this account to a student. */
   readonly seat?: string
-  /** The last day of the account, in UTC. */
+  /** The last day of the account, in the cluster's zone. */
   readonly expires?: string
   /** `1:UNTIL:DIGEST`: seconds since 1970, and the first half of the SHA-256 of the link's token. */
   readonly invitation?: string
@@ -45,10 +45,11 @@ export const STUDENT_NUMBER = /^\w[\w./@-]{0,63}$/
 export const isDay = (text: string): boolean =>
   /^2\d{3}-\d\d-\d\d$/.test(text) && new Date(Date.parse(text) || 0).toISOString().startsWith(text)
 
+/** By this machine's zone, which may not be the cluster's: only the nodes end an account. */
 export const hasExpired = (
   { expires }: { readonly expires?: string | undefined },
   nowS: number,
-): boolean => expires !== undefined && nowS >= Date.parse(expires) / 1000 + 86_400
+): boolean => expires !== undefined && nowS >= Date.parse(`${expires}T24:00`) / 1000
 
 const readDay: Reader<string> = (node, name) => {
   if (node.kind === 'scalar' && isDay(node.text)) return node.text
