@@ -14,7 +14,7 @@ export { migrated } from '../cluster/config/migration.ts'
 export { openValue, sealValue } from '../cluster/config/sealed.ts'
 export { signedText } from '../cluster/config/signed-file.ts'
 export { ADMINS, withKeyOf } from '../cluster/config/stored-key.ts'
-export { uidFor } from '../cluster/config/users.ts'
+export { hasExpired, uidFor } from '../cluster/config/users.ts'
 export type { Cluster } from '../cluster/identity/files/cluster-file.ts'
 export {
   type OperatorFolder,

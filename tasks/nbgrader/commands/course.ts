@@ -5,11 +5,15 @@ import {
   applyWithInvitations,
   askMembers,
   type CommandContext,
+  type ConfigView,
   escapeLine,
+  hasExpired,
   inState,
   LostRace,
+  lastDayOf,
   listedRows,
   loadBundled,
+  nowS,
   type Row,
   refuseLosses,
   refuseWrongSettings,
@@ -17,6 +21,7 @@ import {
   table,
   Uids,
   type UserFlags,
+  usersOf,
   waitLimitMs,
   withServicesNamed,
 } from '../../../agent/src/cli/service-api.ts'
@@ -48,13 +53,23 @@ function summaryOf(rows: readonly Row[]): string {
   return parts.join('; ')
 }
 
+/** The last day that most of the course's present students have; undefined is never. */
+function lastDayOfClass(course: string, view: ConfigView): string | undefined {
+  const present = usersOf(view).filter(
+    (user) =>
+      user.groups.includes(course) &&
+      !user.groups.includes(`${course}-teachers`) &&
+      !hasExpired(user, nowS()),
+  )
+  const byDay = [...Map.groupBy(present, ({ expires }) => expires)]
+  return byDay.toSorted(([, a], [, b]) => b.length - a.length)[0]?.[0]
+}
+
 /** The summary's line on the last day of the new students' accounts, if it matters. */
 function expiryLines(students: readonly Row[]): string[][] {
   const [added] = inState(students, 'new')
-  const usual = students.map(({ entry }) => entry.expires).find(Boolean)
-  if (added === undefined || usual === undefined) return []
-  const never = `never, unlike the other students; to change that, add --expires ${usual}`
-  return [['expires', added.expires ?? never]]
+  if (added === undefined || !students.some(({ entry }) => entry.expires)) return []
+  return [['expires', added.expires ?? 'never; to change that, add --expires DAY']]
 }
 
 export function command(
@@ -89,9 +104,10 @@ async function addCourse(
     context,
   )
   const teachers = teacherRows(name, flags.teachers ?? '', listed, uids, view)
-  const students = listed.filter(
-    (row) => !teachers.some(({ entry }) => entry.name === row.entry.name),
-  )
+  const expires = lastDayOf(flags, { expires: lastDayOfClass(name, view) })
+  const students = listed
+    .filter((row) => !teachers.some(({ entry }) => entry.name === row.entry.name))
+    .map((row) => (row.state === 'new' ? { ...row, entry: { ...row.entry, expires } } : row))
   const seats = seatRows(name, { students, teachers, uids }, view, flags)
   const hours = hoursEdit(name, flags, view)
   const edits: [string, Edit][] = [

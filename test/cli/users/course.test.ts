@@ -120,10 +120,26 @@ test('a corrected list corrects names and numbers, and says so; a damaged one is
   assert.match(refused, /:3: s\.1, who is not in the list, also has the student number 000/)
 })
 
-test('a latecomer who would outlast the class is pointed out', async () => {
+test('a latecomer gets the last day that most of the class has', async () => {
   assert.match(await done(add(3, `${TEACHERS} --expires 2099-06-30`)), /^expires +2099-06-30$/m)
   await active()
-  assert.match(await done(add(4, '--check')), /^expires +never, unlike .* --expires 2099-06-30$/m)
+  await done(own('user add s.0 --expires 2099-12-31'))
+  await active()
+  const command = add(0, '--teachers tutor@example.edu')
+  list('Late,late@example.edu,9\nTutor,tutor@example.edu,8')
+  assert.match(await done(command), /^expires +2099-06-30$/m)
+  const days = new Map((await active()).users.map(({ name, expires }) => [name, expires]))
+  assert.deepEqual([days.get('late'), days.get('tutor')], ['2099-06-30', undefined])
+  await done(add(4, '--expires never'))
+  assert.equal((await active()).users.find(({ name }) => name === 's.3')?.expires, undefined)
+})
+
+test('one student with a last day gives a latecomer none', async () => {
+  await done(add(3, TEACHERS))
+  await active()
+  await done(own('user add s.0 --expires 2099-12-31'))
+  await active()
+  assert.match(await done(add(4, '--check')), /^expires +never/m)
 })
 
 test('a mistake in any part changes nothing', async () => {

@@ -60,7 +60,10 @@ export function checkEntry(entry: Entry): void {
   }
 }
 
-export function lastDayOf({ expires }: UserFlags, before: User | undefined): string | undefined {
+export function lastDayOf(
+  { expires }: UserFlags,
+  before: Pick<Entry, 'expires'> | undefined,
+): string | undefined {
   if (expires === 'never') return undefined
   if (expires === undefined || isDay(expires)) return expires ?? before?.expires
   throw new ClusterError('USAGE', `--expires ${expires} is not a day`, {
