@@ -26,4 +26,4 @@ argument_specs:
       backup_target:
         description: Where the backups go.
         type: raw
-        context: {set_by: '`cluster-os backup setup`'}
+        context: {set_by: '`cluster-os backup setup`', guarded: true}

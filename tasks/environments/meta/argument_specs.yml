@@ -53,7 +53,7 @@ argument_specs:
       environments:
         description: The versions of each environment and data set.
         type: raw
-        context: {set_by: '`cluster-os env`'}
+        context: {set_by: '`cluster-os env`', guarded: true}
       environments_removed:
         description: Users' environments that the operator has removed.
         type: raw

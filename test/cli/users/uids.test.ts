@@ -89,7 +89,7 @@ test('a user whose removal was not recorded keeps the uid too', async () => {
 test('going back hands out no uid twice, and the history says who changed what', async () => {
   await change(apply('vars: {zone: north}\n'))
   const first = await change(apply('users: {tom: {}}\n'))
-  assert.equal(await change('config revert 1 --no-wait'), undefined)
+  assert.equal(await change('config revert 1 --no-wait --force'), undefined)
   assert.match(await refusal('config revert 2'), /of the removed user tom/)
   assert.notEqual(await change('user add tom'), first)
   assert.match(await refusal('config revert 2 --same-person'), /now another account/)

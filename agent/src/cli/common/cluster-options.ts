@@ -178,7 +178,7 @@ export const CLUSTER_OPTIONS = {
   logs: [['-D, --diff', 'show every event of every node, with the differences'], ...FOLLOWING],
   config: [
     ...WHOSE,
-    ['--force', 'overwrite existing files; apply, edit: remove users without asking'],
+    ['--force', 'overwrite existing files; apply, edit, revert: do not ask before a loss'],
     ['--replaces <version>', 'apply: the active version, if no local agent is running'],
     ['--json', 'show, settings, history: print JSON'],
     ['-C, --check', 'apply, set, unset, edit, revert: show the difference only'],

@@ -33,9 +33,10 @@ import { changedRoles } from '../node/own-change.ts'
 import { awaitConverged, type WaitFlags, waitLimitMs } from '../node/services.ts'
 import { refuseWrongSettings, warnOfSettings } from '../role-settings/check.ts'
 import { refuseLosses, withServicesNamed } from './config-check.ts'
+import { confirmLosses, withPresentCredentials } from './losses.ts'
 import { LostRace, NotApplied } from './races.ts'
 import { Uids } from './uids.ts'
-import { confirmRemovals, warnOfWipe } from './wipe.ts'
+import { warnOfWipe } from './wipe.ts'
 
 /** Each takes up to 10 s. The tunnels of a node that has just joined may not be up yet. */
 const SPREAD_TRIES = 6
@@ -80,14 +81,15 @@ export async function applyConfig(
   const uids = new Uids(view, flags, context)
   // A signed document cannot be completed. The next change takes its removals from the history.
   if (signed !== undefined) uids.check(document)
-  const text =
-    signed === undefined
-      ? uids.recorded(withServicesNamed(uids.filledIn(document), view))
-      : document
+  const complete = (): string => {
+    const filled = withPresentCredentials(uids.filledIn(document), view, false, context)
+    return uids.recorded(withServicesNamed(filled, view))
+  }
+  const text = signed === undefined ? complete() : document
   await refuseLosses(text, view, flags, context)
   await refuseWrongSettings(text, view, flags, context)
   warnOfWipe(text, view)
-  await confirmRemovals(text, view, flags, context)
+  await confirmLosses({ document: text, isWhole: true }, view, flags, context)
   const act = flags.check === true ? checkDocument : applyDocument
   return act({ signed, document: text, name: file }, view, flags, context)
 }

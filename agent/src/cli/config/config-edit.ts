@@ -28,8 +28,9 @@ import {
   type NewDocument,
 } from './config-apply.ts'
 import { keyChange, refuseLosses, withServicesNamed } from './config-check.ts'
+import { confirmLosses, withPresentCredentials } from './losses.ts'
 import { Uids } from './uids.ts'
-import { confirmRemovals, warnOfWipe } from './wipe.ts'
+import { warnOfWipe } from './wipe.ts'
 
 const SOURCE = 'the configuration'
 
@@ -123,13 +124,16 @@ export async function changeConfig(
     })
   }
   const uids = new Uids(now, flags, context)
-  const filled = given.isEarlier ? given.document : uids.filledIn(given.document)
+  const filled = given.isEarlier
+    ? withPresentCredentials(given.document, now, true, context)
+    : uids.filledIn(given.document)
   const document = uids.recorded(withServicesNamed(filled, now))
   const change = { ...given, document }
   await refuseLosses(document, now, flags, context)
   if (given.isEarlier !== true) await refuseWrongSettings(document, now, flags, context)
   warnOfWipe(document, now)
-  if (given.isFile === true) await confirmRemovals(document, now, flags, context)
+  const isWhole = given.isFile === true || given.isEarlier === true
+  await confirmLosses({ document, isWhole }, now, flags, context)
   const inForce = now.documents.at(-1)
   if (flags.check === true) return checkDocument(change, now, flags, context)
   const { timeout: _, ...rest } = flags

@@ -29,6 +29,7 @@ const Context = z.object({
   default_text: z.string().optional(),
   on_change: z.string().optional(),
   set_by: z.string().optional(),
+  guarded: z.boolean().optional().catch(undefined),
   read_by: z.array(z.string()).optional(),
 })
 

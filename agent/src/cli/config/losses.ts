@@ -1,0 +1,132 @@
+// Guards what a change would take away unnoticed, as an outdated copy of the configuration does.
+import { isDeepStrictEqual } from 'node:util'
+import type { ConfigView } from '../../cluster/config/active-config.ts'
+import { type Desired, parseDesired } from '../../cluster/config/document.ts'
+import { withEntries } from '../../cluster/config/edit.ts'
+import type { User } from '../../cluster/config/users.ts'
+import { builtInCatalog } from '../../cluster/role-settings/catalog.ts'
+import type { CommandContext } from '../../engine/api/context.ts'
+import { ClusterError } from '../../shared/errors.ts'
+import { installationFolder } from '../common/installed-program.ts'
+import { desiredOf, lineOf, usersOf } from '../users/entries.ts'
+
+const SOURCE = 'the configuration'
+const MAX_NAMED = 10
+
+interface Loss {
+  readonly verb: 'remove' | 'replace'
+  /** The words before one name, and before several. */
+  readonly nouns: readonly [one: string, several: string]
+  readonly name: string
+}
+
+const USER = ['user', 'users'] as const
+const PASSWORD = ['password of', 'passwords of'] as const
+const SETTING = ['setting', 'settings'] as const
+const SECRET = ['secret', 'secrets'] as const
+
+/** Each user of the document that has other credentials than their present account, with that. */
+function otherCredentials(document: string, view: ConfigView): [wanted: User, present: User][] {
+  const byUid = new Map(usersOf(view).map((user) => [user.uid, user]))
+  return (parseDesired(document, SOURCE).users ?? []).flatMap((user) => {
+    const now = byUid.get(user.uid)
+    const isSame = now?.password === user.password && now?.invitation === user.invitation
+    return now === undefined || isSame ? [] : [[user, now]]
+  })
+}
+
+/**
+ * Gives the users their present password and invitation, as earlier ones would undo a reset.
+ * Unless the document `isEarlier`, an entry with another password may mean to set it, and stays.
+ */
+export function withPresentCredentials(
+  document: string,
+  view: ConfigView,
+  isEarlier: boolean,
+  context: CommandContext,
+): string {
+  const lines = new Map<string, string>()
+  for (const [user, { password, invitation }] of otherCredentials(document, view)) {
+    if (isEarlier || user.password === undefined || user.password === password) {
+      lines.set(user.name, lineOf({ ...user, password, invitation }))
+    }
+  }
+  if (lines.size === 0) return document
+  context.writeError(`the present password or link stays for ${listed([...lines.keys()])}\n`)
+  return withEntries(document, 'users', lines)
+}
+
+/** A mapping's entries are lost one by one. */
+function partsOf(name: string, value: unknown): [string, unknown][] {
+  if (value === undefined || value === null) return []
+  if (typeof value !== 'object') return [[name, value]]
+  return Object.entries(value).map(([key, each]) => [`${name}.${key}`, each])
+}
+
+/** The guarded settings and the secrets of built-in roles. */
+function roleLosses(wanted: Desired, active: Desired): Loss[] {
+  const losses: Loss[] = []
+  for (const [role, { settings = {} }] of builtInCatalog(installationFolder())) {
+    const [before, after] = [active.roles.get(role), wanted.roles.get(role)]
+    for (const key of Object.keys(settings).filter((each) => settings[each]?.context.guarded)) {
+      const kept = new Map(partsOf(key, after?.vars[key]))
+      for (const [name, value] of partsOf(key, before?.vars[key])) {
+        if (isDeepStrictEqual(kept.get(name), value)) continue
+        losses.push({ verb: kept.has(name) ? 'replace' : 'remove', nouns: SETTING, name })
+      }
+    }
+    for (const key of Object.keys(before?.secrets ?? {})) {
+      if (after?.secrets?.[key] !== undefined) continue
+      losses.push({ verb: 'remove', nouns: SECRET, name: `${role}.${key}` })
+    }
+  }
+  return losses
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : ''
+  return `${names.slice(0, MAX_NAMED).join(', ')}${more}`
+}
+
+function described(losses: readonly Loss[]): string {
+  const parts = (['remove', 'replace'] as const).flatMap((verb) => {
+    const own = losses.filter((loss) => loss.verb === verb)
+    return [...Map.groupBy(own, ({ nouns }) => nouns)].map(([[one, several], same]) => {
+      const names = same.map(({ name }) => name)
+      return `${verb} the ${names.length > 1 ? several : one} ${listed(names)}`
+    })
+  })
+  return parts.join(', and ')
+}
+
+/**
+ * Throws USAGE if the change loses something, unless that is forced or confirmed. `isWhole`: the
+ * document was written as a whole, so it may be outdated or cut short.
+ */
+export async function confirmLosses(
+  { document, isWhole }: { readonly document: string; readonly isWhole: boolean },
+  view: ConfigView,
+  flags: { readonly check?: boolean; readonly force?: boolean },
+  context: CommandContext,
+): Promise<void> {
+  if (flags.check === true || flags.force === true) return
+  const [wanted, active] = [parseDesired(document, SOURCE), desiredOf(view)]
+  const kept = new Set(wanted.users?.map(({ name }) => name))
+  const removed = (active.users ?? []).map(({ name }) => name).filter((name) => !kept.has(name))
+  const losses: Loss[] = []
+  if (isWhole) {
+    for (const name of removed) losses.push({ verb: 'remove', nouns: USER, name })
+    for (const [{ name }, { password, invitation }] of otherCredentials(document, view)) {
+      if (password ?? invitation) losses.push({ verb: 'replace', nouns: PASSWORD, name })
+    }
+    losses.push(...roleLosses(wanted, active))
+  }
+  if (losses.length === 0) return
+  const what = described(losses)
+  const answer = await context.ask?.(`This would ${what}. Go on? [y/N] `, false)
+  if (/^y(?:es)?$/i.test(answer?.trim() ?? '')) return
+  const afresh = 'start from the active configuration: cluster-os config show > cluster.yml; '
+  throw new ClusterError('USAGE', `this would ${what}; nothing was changed`, {
+    hint: `${isWhole ? afresh : ''}to go on anyway, add --force`,
+  })
+}
