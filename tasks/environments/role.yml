@@ -63,4 +63,5 @@ built_in:
   order: 5
   provides:
     upgrade_notes: {command: env}
+    belongings: {command: env}
     first_environment: {command: env, name: science}

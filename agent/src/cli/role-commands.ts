@@ -27,6 +27,12 @@ interface Bundled {
   ) => Promise<(document: string) => string>
   /** Lines for `upgrade` and its `--check`, before any node has changed. */
   readonly upgradeNotes?: (flags: object, context: CommandContext) => Promise<string>
+  /** What is deleted with the accounts of these users. */
+  readonly belongingsOf?: (
+    users: readonly string[],
+    flags: object,
+    context: CommandContext,
+  ) => Promise<{ readonly noun: string; readonly name: string }[]>
 }
 
 /** Help and completion must not hang with the agent. */

@@ -33,7 +33,7 @@ import { hasCredentials, type Recipe, readRecipe } from './recipe.ts'
 import { SHARING } from './sharing.ts'
 import { type Entry, textOf } from './state.ts'
 
-export { upgradeNotes } from './sharing.ts'
+export { belongingsOf, upgradeNotes } from './sharing.ts'
 
 /** `role.NAME` replaces the environment that a role would have the nodes build. */
 const NAME = /^(?:role\.)?[a-z][a-z0-9_-]{0,31}$/

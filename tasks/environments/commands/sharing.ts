@@ -1,4 +1,5 @@
-// Who can read a user's environment or data set: what the commands say, and what an upgrade changes.
+// Who can read a user's environment or data set: what the commands say, and what an upgrade or the
+// owner's removal changes.
 import {
   type AskFlags,
   askMembers,
@@ -7,7 +8,7 @@ import {
 } from '../../../agent/src/cli/service-api.ts'
 import { kindOf, shownName } from './kinds.ts'
 import { type EnvFlags, usage } from './operate.ts'
-import { ownIn, readNodes } from './view.ts'
+import { ownerOf, ownIn, readNodes } from './view.ts'
 
 export const SHARING = ['share', 'unshare']
 
@@ -41,4 +42,16 @@ export async function upgradeNotes(flags: AskFlags, context: CommandContext): Pr
   ]
     .map((line) => `${escapeLine(line)}\n`)
     .join('')
+}
+
+/** The nodes delete them with their owner's account: `remove_departed` in controller/own.py. */
+export async function belongingsOf(
+  users: readonly string[],
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<{ noun: string; name: string }[]> {
+  const nodes = await readNodes(await askMembers(flags, context), flags, context)
+  return [...new Set(nodes.flatMap(({ report }) => [...ownIn(report['own']).keys()]))]
+    .filter((name) => users.includes(ownerOf(name) ?? ''))
+    .map((name) => ({ noun: kindOf(name).noun, name: shownName(name) }))
 }

@@ -1,6 +1,10 @@
 // What an earlier or partial configuration may not take away unasked, with an agent on loopback.
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { createInterface } from 'node:readline'
+import { gzipSync } from 'node:zlib'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
 import { parseDesired } from '../../../agent/src/cluster/config/document.ts'
 import { readSeed } from '../../../agent/src/cluster/identity/files/seed-file.ts'
@@ -91,6 +95,41 @@ test("a file asks before a service's secret is lost", async () => {
   const sealed = (await done('config seal HOME/pw')).trim()
   await change(`config set roles.jupyterhub.secrets.tls_key ${sealed} --no-wait`)
   assert.match(await refusal(apply('{}')), /would remove the secret jupyterhub\.tls_key;/)
+})
+
+/** Passes requests on to the agent, whose node then reports these records of own environments. */
+async function reporting(names: readonly string[]) {
+  const record = { created: 1, versions: [{ version: '0123456789' }] }
+  const own = Object.fromEntries(names.map((name) => [name, record]))
+  writeFileSync(at('report'), gzipSync(JSON.stringify({ own })))
+  const report = (await done(`artifact add HOME/report --socket ${agent.socket}`)).trim()
+  const environments = { state: 'ready', values: JSON.stringify({ report }) }
+  const server = createServer(async (client) => {
+    const [line] = await once(createInterface({ input: client }), 'line')
+    const request = JSON.parse(line) as { ask: string }
+    const more = request.ask === 'members' && { details: { cluster: { roles: { environments } } } }
+    const answers = (await agent.ask(request)) as object[]
+    client.end(answers.map((each) => `${JSON.stringify({ ...each, ...more })}\n`).join(''))
+  })
+  await once(server.listen(at('..', 'reporting')), 'listening')
+  return server
+}
+
+test("a user's own environments and data sets are not deleted unasked", async () => {
+  await change(apply('users: {ann: {}, bob: {}, tom: {}}'))
+  await using server = await reporting(['tom/tools', 'tom/DATA-survey', 'ann/kept'])
+  const there = (words: string): string => `${words} --socket ${server.address() as string} ${WITH}`
+  for (const words of [
+    'user remove tom',
+    'config unset users.tom --no-wait',
+    apply('users: {ann: {}, bob: {}}'),
+  ]) {
+    const { message } = await failed(there(words))
+    assert.match(message, /delete the environment tom\/tools, and delete the data set tom\/survey;/)
+  }
+  await done(there('user remove bob'))
+  await change('user add ann')
+  await done(there('user remove tom --force'))
 })
 
 test.run()

@@ -59,7 +59,7 @@ export function privacyTests(test: Suite, lab: ServicesLab): void {
     await lab.as('olive', 'cluster-os data remove survey; cluster-os data add survey answers')
     assert.equal(await lab.as('rita', `sh -c '${TRY}'`), '')
     await lab.as('olive', 'cluster-os data remove survey; cluster-os env remove tools')
-    await lab.operate('user remove olive rita')
+    await lab.operate('user remove olive rita --force')
     await lab.node.read('rm -rf /shared/groups/survey /shared/home/{olive,rita}')
   })
 }

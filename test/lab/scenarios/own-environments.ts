@@ -143,7 +143,7 @@ test('the record outlives its node, and a node that was down brings back no remo
   await cluster.kill(third)
   await as('demo', 'cluster-os env remove tools')
   await as('demo', add('meanwhile', 'greet=2'))
-  await operator.operated('user remove other')
+  await operator.operated('user remove other --force')
   await untilOffered('other/prying', false)
   await operator.operated('user add other')
   assert.match(await greeting('demo/late', first), /^greet 1 /)

@@ -135,7 +135,7 @@ export const CLUSTER_OPTIONS = {
     ['--keep-ids', "import: take the list's columns uid, gid and group, as for an old cluster"],
     ['--no-invite', 'import: create no invitations'],
     ['--out <file>', 'add, import, invite: the CSV file for the links (beside the operator key)'],
-    ['--force', 'add, import, invite: replace that file; purge: do not ask'],
+    ['--force', 'add, import, invite: replace that file; remove, purge: do not ask'],
     ['--archive <folder>', 'purge: first save each home there, as a tar file'],
     ['--valid-for <time>', 'add, import, invite: how long a link works (14d)'],
     ['--url <address>', "add, import, invite: the hub's address in the links (as in status)"],
@@ -178,7 +178,7 @@ export const CLUSTER_OPTIONS = {
   logs: [['-D, --diff', 'show every event of every node, with the differences'], ...FOLLOWING],
   config: [
     ...WHOSE,
-    ['--force', 'overwrite existing files; apply, edit, revert: do not ask before a loss'],
+    ['--force', 'overwrite existing files; apply, set, unset, edit, revert: do not ask first'],
     ['--replaces <version>', 'apply: the active version, if no local agent is running'],
     ['--json', 'show, settings, history: print JSON'],
     ['-C, --check', 'apply, set, unset, edit, revert: show the difference only'],

@@ -34,7 +34,7 @@ const OWN_FLAGS: Readonly<Record<string, readonly string[]>> = {
   wait: ['apply', ...EDITING],
   timeout: ['apply', ...EDITING],
   passwordFile: ['apply', ...EDITING],
-  force: ['apply', 'edit', 'revert'],
+  force: ['apply', ...Object.keys(FORMS), 'revert'],
   replaces: ['apply'],
   json: ['show', 'settings', 'history'],
 }

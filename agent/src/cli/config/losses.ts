@@ -1,29 +1,26 @@
 // Guards what a change would take away unnoticed, as an outdated copy of the configuration does.
 import { isDeepStrictEqual } from 'node:util'
+import type { AskFlags } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { type Desired, parseDesired } from '../../cluster/config/document.ts'
 import { withEntries } from '../../cluster/config/edit.ts'
 import type { User } from '../../cluster/config/users.ts'
 import { builtInCatalog } from '../../cluster/role-settings/catalog.ts'
+import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
 import { installationFolder } from '../common/installed-program.ts'
+import { loadBundled } from '../role-commands.ts'
 import { desiredOf, lineOf, usersOf } from '../users/entries.ts'
 
 const SOURCE = 'the configuration'
 const MAX_NAMED = 10
 
 interface Loss {
-  readonly verb: 'remove' | 'replace'
-  /** The words before one name, and before several. */
-  readonly nouns: readonly [one: string, several: string]
+  readonly verb: 'remove' | 'replace' | 'delete'
+  readonly noun: string
   readonly name: string
 }
-
-const USER = ['user', 'users'] as const
-const PASSWORD = ['password of', 'passwords of'] as const
-const SETTING = ['setting', 'settings'] as const
-const SECRET = ['secret', 'secrets'] as const
 
 /** Each user of the document that has other credentials than their present account, with that. */
 function otherCredentials(document: string, view: ConfigView): [wanted: User, present: User][] {
@@ -72,12 +69,12 @@ function roleLosses(wanted: Desired, active: Desired): Loss[] {
       const kept = new Map(partsOf(key, after?.vars[key]))
       for (const [name, value] of partsOf(key, before?.vars[key])) {
         if (isDeepStrictEqual(kept.get(name), value)) continue
-        losses.push({ verb: kept.has(name) ? 'replace' : 'remove', nouns: SETTING, name })
+        losses.push({ verb: kept.has(name) ? 'replace' : 'remove', noun: 'setting', name })
       }
     }
     for (const key of Object.keys(before?.secrets ?? {})) {
       if (after?.secrets?.[key] !== undefined) continue
-      losses.push({ verb: 'remove', nouns: SECRET, name: `${role}.${key}` })
+      losses.push({ verb: 'remove', noun: 'secret', name: `${role}.${key}` })
     }
   }
   return losses
@@ -89,14 +86,23 @@ function listed(names: readonly string[]): string {
 }
 
 function described(losses: readonly Loss[]): string {
-  const parts = (['remove', 'replace'] as const).flatMap((verb) => {
-    const own = losses.filter((loss) => loss.verb === verb)
-    return [...Map.groupBy(own, ({ nouns }) => nouns)].map(([[one, several], same]) => {
-      const names = same.map(({ name }) => name)
-      return `${verb} the ${names.length > 1 ? several : one} ${listed(names)}`
-    })
+  const kinds = Map.groupBy(losses, ({ verb, noun }) => `${verb} the ${noun}`)
+  const parts = [...kinds].map(([kind, same]) => {
+    const words = same.length > 1 ? kind.replace(/( of)?$/, 's$1') : kind
+    return `${words} ${listed(same.map(({ name }) => name))}`
   })
   return parts.join(', and ')
+}
+
+async function belongings(
+  users: readonly string[],
+  flags: AskFlags,
+  context: CommandContext,
+): Promise<Loss[]> {
+  if (users.length === 0) return []
+  const { role, command } = providerOf('belongings')
+  const found = await (await loadBundled(role, command)).belongingsOf?.(users, flags, context)
+  return (found ?? []).map((each) => ({ verb: 'delete', ...each }))
 }
 
 /**
@@ -106,7 +112,7 @@ function described(losses: readonly Loss[]): string {
 export async function confirmLosses(
   { document, isWhole }: { readonly document: string; readonly isWhole: boolean },
   view: ConfigView,
-  flags: { readonly check?: boolean; readonly force?: boolean },
+  flags: AskFlags & { readonly check?: boolean; readonly force?: boolean },
   context: CommandContext,
 ): Promise<void> {
   if (flags.check === true || flags.force === true) return
@@ -115,12 +121,13 @@ export async function confirmLosses(
   const removed = (active.users ?? []).map(({ name }) => name).filter((name) => !kept.has(name))
   const losses: Loss[] = []
   if (isWhole) {
-    for (const name of removed) losses.push({ verb: 'remove', nouns: USER, name })
+    for (const name of removed) losses.push({ verb: 'remove', noun: 'user', name })
     for (const [{ name }, { password, invitation }] of otherCredentials(document, view)) {
-      if (password ?? invitation) losses.push({ verb: 'replace', nouns: PASSWORD, name })
+      if (password ?? invitation) losses.push({ verb: 'replace', noun: 'password of', name })
     }
     losses.push(...roleLosses(wanted, active))
   }
+  losses.push(...(await belongings(removed, flags, context)))
   if (losses.length === 0) return
   const what = described(losses)
   const answer = await context.ask?.(`This would ${what}. Go on? [y/N] `, false)

@@ -11,6 +11,7 @@ import { newPasswordOf } from '../common/password-prompt.ts'
 import { actionOf, refuseStray } from '../common/subcommands.ts'
 import { table } from '../common/table.ts'
 import { activeConfig, applyDocument, checkDocument } from '../config/config-apply.ts'
+import { confirmLosses } from '../config/losses.ts'
 import { retryingRaces } from '../config/races.ts'
 import { Uids } from '../config/uids.ts'
 import { askMembers } from '../node/members.ts'
@@ -38,7 +39,7 @@ const OWN_FLAGS = Object.fromEntries([
   ...flagsOf('group prefix noInvite keepIds columns encoding', 'import'),
   ...flagsOf('link', 'add', 'invite'),
   ...flagsOf('validFor url out', 'add', 'import', 'invite'),
-  ...flagsOf('force', 'add', 'import', 'invite', 'purge'),
+  ...flagsOf('force', 'add', 'import', 'invite', 'remove', 'purge'),
   ...flagsOf('archive', 'purge'),
   ...flagsOf('wait timeout check', 'add', 'import', 'invite', 'remove', 'purge'),
   ...flagsOf('json', 'list'),
@@ -132,6 +133,7 @@ async function changeUsers(
   const document = entry ? withUsers(view, [entry]) : withoutUsers(view, words)
   const change = { document: uids.recorded(document), name: `user ${name}` }
   if (flags.check === true) return checkDocument(change, view, flags, context)
+  await confirmLosses({ ...change, isWhole: false }, view, flags, context)
   context.write(entry ? summaryOf(entry, named[0]) : `removing ${words.join(', ')}\n`)
   const onTaken = await resetReport(hasPassword(flags) ? [name] : [], users, flags, context)
   const code = await applyDocument(

@@ -29,6 +29,8 @@ interface Duties {
   }
   /** This command's file says what an upgrade changes for users. */
   readonly upgrade_notes: { readonly command: string }
+  /** This command's file lists what is deleted with a user's account. */
+  readonly belongings: { readonly command: string }
   /** A new cluster's environment, and the command that adds it. */
   readonly first_environment: { readonly command: string; readonly name: string }
   /** A cluster that was created with this role consists of PCs that run from memory: decision 0042. */
