@@ -3,9 +3,9 @@ import { providerOf } from '../cluster/services/providers.ts'
 import type { CommandContext } from '../engine/api/context.ts'
 import type { Flags } from '../engine/api/run-flags.ts'
 import { ClusterError } from '../shared/errors.ts'
+import { loadBundled } from './common/bundled.ts'
 import { SOCKET, WHOSE } from './common/cluster-options.ts'
 import { CONNECTION, INVENTORY, type Option, VAULT } from './common/options.ts'
-import { loadBundled } from './role-commands.ts'
 
 type Values = Record<string, unknown>
 type Action = (words: readonly string[], flags: Values) => Promise<number>

@@ -1,6 +1,5 @@
 // The commands that roles add with `commands` in role.yml: docs/extend/hooks.md.
 import { resolve } from 'node:path'
-import type { ConfigView } from '../cluster/config/active-config.ts'
 import { SHARED_FOLDER } from '../cluster/services/builtin-roles.ts'
 import { providerOf } from '../cluster/services/providers.ts'
 import type { CommandSpec } from '../cluster/services/service-keys.ts'
@@ -8,32 +7,13 @@ import type { CommandContext } from '../engine/api/context.ts'
 import { ClusterError } from '../shared/errors.ts'
 import { fileKind } from '../shared/sys/files.ts'
 import { runOnTerminal } from '../shared/sys/process.ts'
+import { loadBundled } from './common/bundled.ts'
 import { SOCKET, WAITING, WHOSE } from './common/cluster-options.ts'
 import { installationFolder } from './common/installed-program.ts'
 import { actionOf, refuseStray } from './common/subcommands.ts'
 import { type Invocation, withoutVia } from './remote/via.ts'
 
 export type RoleCommand = CommandSpec & { readonly role: string }
-
-interface Bundled {
-  command(words: readonly string[], flags: object, context: CommandContext): Promise<number>
-  /** Its `add NAME FILE` within another command's change. Gives the edit of that document. */
-  readonly addAsPart?: (
-    name: string,
-    file: string,
-    view: ConfigView,
-    flags: object,
-    context: CommandContext,
-  ) => Promise<(document: string) => string>
-  /** Lines for `upgrade` and its `--check`, before any node has changed. */
-  readonly upgradeNotes?: (flags: object, context: CommandContext) => Promise<string>
-  /** What is deleted with the accounts of these users. */
-  readonly belongingsOf?: (
-    users: readonly string[],
-    flags: object,
-    context: CommandContext,
-  ) => Promise<{ readonly noun: string; readonly name: string }[]>
-}
 
 /** Help and completion must not hang with the agent. */
 const LOOKUP_MS = 3000
@@ -63,10 +43,6 @@ export async function siteCommands(context: CommandContext): Promise<RoleCommand
     commands.filter(({ bundled }) => bundled === undefined).map((spec) => ({ ...spec, role })),
   )
 }
-
-/** The build bundles every file that this pattern matches. */
-export const loadBundled = (role: string, name: string): Promise<Bundled> =>
-  import(`../../../tasks/${role}/commands/${name}.ts`)
 
 export async function upgradeNotes(flags: object, context: CommandContext): Promise<string> {
   const { role, command } = providerOf('upgrade_notes')

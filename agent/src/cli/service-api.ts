@@ -14,7 +14,7 @@ export { migrated } from '../cluster/config/migration.ts'
 export { openValue, sealValue } from '../cluster/config/sealed.ts'
 export { signedText } from '../cluster/config/signed-file.ts'
 export { ADMINS, withKeyOf } from '../cluster/config/stored-key.ts'
-export { hasExpired, uidFor } from '../cluster/config/users.ts'
+export { hasExpired, lineOf, uidFor } from '../cluster/config/users.ts'
 export type { Cluster } from '../cluster/identity/files/cluster-file.ts'
 export {
   type OperatorFolder,
@@ -70,6 +70,7 @@ export { sizeText } from '../shared/text/size.ts'
 export { nearest } from '../shared/value/did-you-mean.ts'
 export type { MappingEntry, YamlNode } from '../shared/yaml/node.ts'
 export { parseYaml } from '../shared/yaml/parse.ts'
+export { loadBundled } from './common/bundled.ts'
 export { installationFolder } from './common/installed-program.ts'
 export {
   clusterNames,
@@ -99,7 +100,6 @@ export { issueSeed, type SeedFlags, seedTerms } from './operator/seed.ts'
 export { withMemberShell } from './remote/member-shell.ts'
 export type { RootShell } from './remote/root-shell.ts'
 export { SshContact } from './remote/ssh-contact.ts'
-export { loadBundled } from './role-commands.ts'
 export { refuseWrongSettings } from './role-settings/check.ts'
 export { activeDesired } from './role-settings/load.ts'
 export { counted } from './selftest/check.ts'
@@ -108,7 +108,6 @@ export {
   checkEntry,
   type Entry,
   lastDayOf,
-  lineOf,
   type UserFlags,
   usersOf,
 } from './users/entries.ts'

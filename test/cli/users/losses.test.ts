@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
+import { createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { gzipSync } from 'node:zlib'
 import type { ConfigView } from '../../../agent/src/cluster/config/active-config.ts'
@@ -104,13 +104,14 @@ async function reporting(names: readonly string[]) {
   writeFileSync(at('report'), gzipSync(JSON.stringify({ own })))
   const report = (await done(`artifact add HOME/report --socket ${agent.socket}`)).trim()
   const environments = { state: 'ready', values: JSON.stringify({ report }) }
-  const server = createServer(async (client) => {
+  const answer = async (client: Socket): Promise<void> => {
     const [line] = await once(createInterface({ input: client }), 'line')
     const request = JSON.parse(line) as { ask: string }
     const more = request.ask === 'members' && { details: { cluster: { roles: { environments } } } }
     const answers = (await agent.ask(request)) as object[]
     client.end(answers.map((each) => `${JSON.stringify({ ...each, ...more })}\n`).join(''))
-  })
+  }
+  const server = createServer((client) => void answer(client))
   await once(server.listen(at('..', 'reporting')), 'listening')
   return server
 }

@@ -4,14 +4,14 @@ import type { AskFlags } from '../../cluster/client/control-client.ts'
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { type Desired, parseDesired } from '../../cluster/config/document.ts'
 import { withEntries } from '../../cluster/config/edit.ts'
-import type { User } from '../../cluster/config/users.ts'
+import { lineOf, type User } from '../../cluster/config/users.ts'
 import { builtInCatalog } from '../../cluster/role-settings/catalog.ts'
 import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
+import { loadBundled } from '../common/bundled.ts'
 import { installationFolder } from '../common/installed-program.ts'
-import { loadBundled } from '../role-commands.ts'
-import { desiredOf, lineOf, usersOf } from '../users/entries.ts'
+import { activeDesired } from '../role-settings/load.ts'
 
 const SOURCE = 'the configuration'
 const MAX_NAMED = 10
@@ -24,7 +24,7 @@ interface Loss {
 
 /** Each user of the document that has other credentials than their present account, with that. */
 function otherCredentials(document: string, view: ConfigView): [wanted: User, present: User][] {
-  const byUid = new Map(usersOf(view).map((user) => [user.uid, user]))
+  const byUid = new Map(activeDesired(view).users?.map((user) => [user.uid, user]))
   return (parseDesired(document, SOURCE).users ?? []).flatMap((user) => {
     const now = byUid.get(user.uid)
     const isSame = now?.password === user.password && now?.invitation === user.invitation
@@ -116,7 +116,7 @@ export async function confirmLosses(
   context: CommandContext,
 ): Promise<void> {
   if (flags.check === true || flags.force === true) return
-  const [wanted, active] = [parseDesired(document, SOURCE), desiredOf(view)]
+  const [wanted, active] = [parseDesired(document, SOURCE), activeDesired(view)]
   const kept = new Set(wanted.users?.map(({ name }) => name))
   const removed = (active.users ?? []).map(({ name }) => name).filter((name) => !kept.has(name))
   const losses: Loss[] = []

@@ -2,7 +2,7 @@
 import type { ConfigView } from '../../cluster/config/active-config.ts'
 import { type Desired, parseDesired, withServices } from '../../cluster/config/document.ts'
 import { withEntries, withoutKey, withValue } from '../../cluster/config/edit.ts'
-import { isDay, type User } from '../../cluster/config/users.ts'
+import { type Entry, isDay, lineOf, type User } from '../../cluster/config/users.ts'
 import { MAX_DOCUMENT_BYTES } from '../../cluster/protocol/config.ts'
 import { providerOf } from '../../cluster/services/providers.ts'
 import { ClusterError } from '../../shared/errors.ts'
@@ -30,9 +30,7 @@ export interface UserFlags extends ConfigFlags {
   readonly archive?: string
 }
 
-export type Entry = { readonly name: string; readonly uid: number | string } & {
-  readonly [K in Exclude<keyof User, 'name' | 'uid'>]?: User[K] | undefined
-}
+export type { Entry }
 
 const SOURCE = 'the configuration'
 
@@ -41,14 +39,6 @@ const textOf = (view: ConfigView): string => view.documents.at(-1)?.text ?? ''
 export const desiredOf = (view: ConfigView): Desired => parseDesired(textOf(view), SOURCE)
 
 export const usersOf = (view: ConfigView): readonly User[] => desiredOf(view).users ?? []
-
-export function lineOf(entry: Entry): string {
-  const { name: _, ...fields } = entry
-  const set = Object.entries(fields).filter(
-    ([key, value]) => String(value ?? '') !== '' && !(key === 'shell' && value === '/bin/bash'),
-  )
-  return `{${set.map(([key, value]) => `${key}: ${JSON.stringify(value)}`).join(', ')}}`
-}
 
 /** Reports a value from the command line as a usage error. */
 export function checkEntry(entry: Entry): void {

@@ -128,3 +128,16 @@ export const readUsers: Reader<User[]> = (node, what) => {
     return user
   })
 }
+
+export type Entry = { readonly name: string; readonly uid: number | string } & {
+  readonly [K in Exclude<keyof User, 'name' | 'uid'>]?: User[K] | undefined
+}
+
+/** A user's entry as one line of YAML, without the defaults. */
+export function lineOf(entry: Entry): string {
+  const { name: _, ...fields } = entry
+  const set = Object.entries(fields).filter(
+    ([key, value]) => String(value ?? '') !== '' && !(key === 'shell' && value === '/bin/bash'),
+  )
+  return `{${set.map(([key, value]) => `${key}: ${JSON.stringify(value)}`).join(', ')}}`
+}
