@@ -110,6 +110,23 @@ test('a mount caches folders only while its permission lasts', async () => {
   assert.ok(cached > 0 && 2 * cached < expired, `${cached} and ${expired} lookups`)
 })
 
+test('a stat costs only its lookup, and the next one on an open file asks again', async () => {
+  await node.read('touch /mnt/one/sized')
+  const stats = (name: string) =>
+    callsDuring(
+      `python3 -c 'import os; [os.stat("/mnt/${name}/sized") for _ in range(200)]'`,
+      'F?STAT',
+    )
+  const [ours, plain] = [await stats('two'), await stats('plain')]
+  assert.ok(plain >= 200 && 2 * ours < plain, `${ours} and ${plain} calls`)
+  await node.read(`python3 -c 'import os
+writer, reader = os.open("/mnt/one/sized", os.O_WRONLY), os.open("/mnt/two/sized", os.O_RDONLY)
+for size in range(200):
+    assert os.stat("/mnt/two/sized").st_size == size
+    os.write(writer, b"x")
+    assert os.fstat(reader).st_size == size + 1'`)
+})
+
 test('lines that two mounts append arrive whole, up to 120 KiB', async () => {
   assert.notEqual(await python('appends.py', '/mnt/plain/torn', '/mnt/two/torn'), 'whole')
   assert.equal(await python('appends.py', '/mnt/one/lines', '/mnt/two/lines'), 'whole')

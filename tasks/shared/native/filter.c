@@ -79,7 +79,8 @@ static bool concerns_a_rule(uint32_t opcode) {
   switch (opcode) {
     case FUSE_INIT: case FUSE_LOOKUP: case FUSE_GETATTR: case FUSE_SETATTR:
     case FUSE_RENAME: case FUSE_RENAME2: case FUSE_OPEN: case FUSE_CREATE:
-    case FUSE_GETLK: case FUSE_SETLK: case FUSE_FLUSH:
+    case FUSE_GETLK: case FUSE_SETLK: case FUSE_FLUSH: case FUSE_WRITE: case FUSE_LINK:
+    case FUSE_FALLOCATE: case FUSE_READDIRPLUS: case FUSE_COPY_FILE_RANGE:
       return true;
     default:
       return false;
@@ -91,10 +92,11 @@ static bool admit(const struct iovec *parts, int count, size_t size) {
   struct request request = {.read_ns = now_ns()};
   size_t room = sizeof request.header + sizeof request.text - 1;
   gather(&request, size < room ? size : room, parts, count);
-  if (!concerns_a_rule(request.header.opcode)) return true;
+  struct reply own = {.header = {sizeof own.header, 0, request.header.unique}};
   pthread_mutex_lock(&mutex);
-  bool is_admitted = wal_admit(&request);
-  if (is_admitted) {
+  if (!wal_admit(&request)) own.header.error = -EAGAIN;
+  bool is_admitted = !attributes_answer(&request, &own) && own.header.error == 0;
+  if (is_admitted && concerns_a_rule(request.header.opcode)) {
     leases_note(&request);
     struct pending *entry = malloc(sizeof *entry);
     require(entry != NULL, "filter: malloc");
@@ -102,8 +104,7 @@ static bool admit(const struct iovec *parts, int count, size_t size) {
     pending = entry;
   }
   pthread_mutex_unlock(&mutex);
-  struct fuse_out_header busy = {sizeof busy, -EAGAIN, request.header.unique};
-  if (!is_admitted) next_writev(device, &(struct iovec){&busy, sizeof busy}, 1);
+  if (!is_admitted) next_writev(device, &(struct iovec){&own, own.header.len}, 1);
   return is_admitted;
 }
 
@@ -130,6 +131,7 @@ ssize_t writev(int fd, const struct iovec *parts, int count) {
   size_t size = gather(reply, sizeof *reply, parts, count);
   pthread_mutex_lock(&mutex);
   struct pending *entry = take_pending(reply->header.unique);
+  if (entry) attributes_note(&entry->request, reply);
   bool is_edited = entry && reply->header.error == 0 && size == reply->header.len;
   bool must_wait = is_edited && leases_edit(&entry->request, reply);
   if (is_edited) {

@@ -18,6 +18,7 @@ struct request {
   struct fuse_in_header header;
   union {
     struct fuse_init_in init;
+    struct fuse_getattr_in getattr;
     struct fuse_setattr_in setattr;
     struct fuse_open_in open;
     struct fuse_create_in create;
@@ -59,6 +60,10 @@ void leases_note(struct request *request);
 // Returns whether the reply has to wait.
 bool leases_edit(const struct request *request, struct reply *reply);
 void appends_edit(const struct request *request, struct reply *reply);
+// It sees every request. Returns whether it has made the reply.
+bool attributes_answer(const struct request *request, struct reply *reply);
+// It also gets errors, and the start of long replies.
+void attributes_note(const struct request *request, const struct reply *reply);
 // Returns false for a request that is refused as busy.
 bool wal_admit(const struct request *request);
 void wal_edit(const struct request *request, struct reply *reply);
