@@ -62,6 +62,12 @@ async function callsDuring(script: string, call: string): Promise<number> {
   return counts.reduce((sum, each) => sum + Number(each), 0)
 }
 
+const statCalls = (name: string): Promise<number> =>
+  callsDuring(
+    `python3 -c 'import os; [os.stat("/mnt/${name}/sized") for _ in range(200)]'`,
+    'F?STAT',
+  )
+
 test.before(async () => {
   started = await startNodes(1, { base: SERVICES_BASE })
   node = started.nodes[0] as TestNode
@@ -112,12 +118,7 @@ test('a mount caches folders only while its permission lasts', async () => {
 
 test('a stat costs only its lookup, and the next one on an open file asks again', async () => {
   await node.read('touch /mnt/one/sized')
-  const stats = (name: string) =>
-    callsDuring(
-      `python3 -c 'import os; [os.stat("/mnt/${name}/sized") for _ in range(200)]'`,
-      'F?STAT',
-    )
-  const [ours, plain] = [await stats('two'), await stats('plain')]
+  const [ours, plain] = [await statCalls('two'), await statCalls('plain')]
   assert.ok(plain >= 200 && 2 * ours < plain, `${ours} and ${plain} calls`)
   await node.read(`python3 -c 'import os
 writer, reader = os.open("/mnt/one/sized", os.O_WRONLY), os.open("/mnt/two/sized", os.O_RDONLY)

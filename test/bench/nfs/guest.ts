@@ -1,5 +1,5 @@
-// User-mode Linux on a lab node, for a kernel that has NFS. It has the node's files as its root, and
-// reaches the mesh through the node's address.
+// User-mode Linux on a lab node, for a kernel that has NFS. It has the node's files as its root,
+// and reaches the mesh through the node's address.
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
 import { put } from '../../lab/agents.ts'
 import type { TestNode } from '../../lab/nodes.ts'
@@ -19,12 +19,15 @@ mkdir /run/lib /run/sshd; ln -s /usr/lib/uml/modules /run/lib; modprobe -d /run 
 ln -s /proc/self/fd /dev/fd
 ip link set lo up; ip link set vec0 mtu ${mtu} up; ip addr add ${GUEST}/24 dev vec0
 ip route add default via ${NODE}
-exec /usr/sbin/sshd -D -f /dev/null -o AuthorizedKeysFile=${FOLDER}/key.pub -o StrictModes=no -o UsePAM=no
+exec /usr/sbin/sshd -D -f /dev/null -o AuthorizedKeysFile=${FOLDER}/key.pub -o StrictModes=no
 `
 /** The last segment of each request has the flag PSH. */
 const RULES = `table ip guest {
   set requests { type ipv4_addr; flags dynamic; counter; }
-  chain count { type filter hook prerouting priority 0; iifname ${TAP} ip daddr != ${NODE} tcp flags psh add @requests { ip daddr }; }
+  chain count {
+    type filter hook prerouting priority 0
+    iifname ${TAP} ip daddr != ${NODE} tcp flags psh add @requests { ip daddr }
+  }
   chain in { type nat hook prerouting priority -100; iifname cos0 tcp dport 2049 dnat to ${GUEST}; }
   chain out { type nat hook postrouting priority 100; ip saddr ${GUEST} masquerade; }
 }`
@@ -47,7 +50,8 @@ export class Guest {
       ip link set ${TAP} up; nft destroy table ip guest; nft ${quoteWord(RULES)}`)
     const init = initOf(await node.read('cat /sys/class/net/cos0/mtu'))
     await put(node, Buffer.from(init), `${FOLDER}/init`)
-    await node.read(`chmod +x ${FOLDER}/init; systemd-run --unit guest -p KillSignal=KILL -E HOME=${FOLDER} -E TMPDIR=${FOLDER}/memory \
+    await node.read(`chmod +x ${FOLDER}/init; systemd-run --unit guest -p KillSignal=KILL \
+      -E HOME=${FOLDER} -E TMPDIR=${FOLDER}/memory \
       -p TemporaryFileSystem=${FOLDER}/memory linux.uml mem=1500M rootfstype=hostfs rw quiet \
       init=${FOLDER}/init ubd0=${FOLDER}/disk vec0:transport=tap,ifname=${TAP} con=null con0=null,fd:1`)
     await untilThere(node, `${SSH} true`)

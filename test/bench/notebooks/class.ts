@@ -22,8 +22,8 @@ const browserAt = (baseURL: string, headers = {}): Promise<APIRequestContext> =>
 async function post(hub: APIRequestContext, path: string, fields: object): Promise<string> {
   const headers = { 'Sec-Fetch-Mode': 'navigate' }
   const html = await (await hub.get(path, { headers })).text()
-  const _xsrf = /name="_xsrf" value="(.*?)"/.exec(html)?.[1] ?? ''
-  const answer = await hub.post(path, { headers, form: { _xsrf, ...fields } })
+  const xsrf = /name="_xsrf" value="(.*?)"/.exec(html)?.[1] ?? ''
+  const answer = await hub.post(path, { headers, form: { _xsrf: xsrf, ...fields } })
   assert.equal(answer.status(), 200, await answer.text())
   return answer.url()
 }
@@ -80,14 +80,14 @@ async function throughHub(lab: ServicesLab): Promise<number> {
     const [hub, base] = [browsers[n] as APIRequestContext, `${lab.hubUrl}/user/student.${n}`]
     await post(hub, '/hub/login', { username: `student.${n}`, password: PASSWORD })
     done('login')
-    await post(hub, '/hub/spawn', { size: 'Small' })
+    // The lab's six cores hold no 30 of the usual size.
+    await post(hub, '/hub/spawn', { cpus: 0.5, memory: 1, where: 'kubernetes' })
     done('form')
     // As the waiting page does.
     const { cookies } = await hub.storageState()
-    const _xsrf =
-      cookies.find(({ name, path }) => name === '_xsrf' && path === '/hub/')?.value ?? ''
+    const xsrf = cookies.find(({ name, path }) => name === '_xsrf' && path === '/hub/')?.value ?? ''
     const progress = await hub.get(`/hub/api/users/student.${n}/server/progress`, {
-      params: { _xsrf },
+      params: { _xsrf: xsrf },
     })
     assert.match(await progress.text(), /"ready": true/)
     tokens[n] = await openLab(hub, base)
