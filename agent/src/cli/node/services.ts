@@ -21,6 +21,9 @@ export interface WaitFlags extends AskFlags {
 /** As for a run: 2 where a node has failed, 4 where the time is up. */
 const EXIT_CODES = { failed: 2, late: 4 }
 const POLL_MS = 500
+/** On a slow PC, the questions take at most one part in this many of the agent's time. */
+const REST_FACTOR = 10
+const MAX_POLL_MS = 5000
 /** A first failure is retried after 10 s, so it is final only when it has lasted longer. */
 const FAILED_FOR_MS = 20_000
 const NODES_SHOWN = 5
@@ -156,12 +159,14 @@ export async function awaitConverged(
   let isReported = false
   const failures = new Failures()
   let shown = { healths: '', atMs: Number.NEGATIVE_INFINITY }
-  for (; !context.signal.aborted; await pause(systemClock, POLL_MS)) {
+  for (let restMs = 0; !context.signal.aborted; await pause(systemClock, restMs)) {
+    const askedMs = systemClock.now()
     const status = await askOnce<Status>({ ask: 'status' }, flags, context)
     const services = (status.services ?? []).filter(({ role }) => role === (only ?? role))
     const isActive = (status.config ?? version) >= version
     const lines = services.map((service) => progressLine(service, !isPerNode))
     const nowMs = systemClock.now()
+    restMs = Math.min(Math.max(POLL_MS, REST_FACTOR * (nowMs - askedMs)), MAX_POLL_MS)
     const healths = services.map(({ role, health }) => `${role} ${health}`).join()
     const isDue = healths !== shown.healths || nowMs - shown.atMs >= LOG_EVERY_MS
     if (isActive && (isDue || context.errorTerminal || nowMs - startMs >= limitMs)) {
