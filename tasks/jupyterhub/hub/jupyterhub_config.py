@@ -16,7 +16,7 @@ import saved_work_page
 import seat_page
 import student_page
 from certificate import CertificateHandler, has_retired_authority, is_issued_by_cluster
-from cluster_hub import START_S, CancelHandler, ClusterSpawner
+from cluster_hub import CancelHandler, ClusterSpawner
 from course_requests import courses_of, courses_taken
 from editor_page import EditorHandler
 from help_pages import HelpHandler
@@ -88,7 +88,8 @@ c.Spawner.env_keep = []
 c.Spawner.cmd = ["/usr/local/lib/cluster-os-notebook/start"]
 c.Spawner.disable_user_config = True
 c.Spawner.default_url = "/lab"
-c.Spawner.http_timeout = START_S
+# On an old PC, a class's servers import Jupyter side by side for minutes.
+c.Spawner.http_timeout = 600
 # A notebook may wait in a queue for a day, and so may a whole class.
 c.Spawner.start_timeout = 86400
 c.JupyterHub.concurrent_spawn_limit = 0

@@ -19,7 +19,8 @@ from tornado.websocket import websocket_connect
 SETTINGS = json.loads(Path("/var/lib/cluster-os-jupyterhub/settings.json").read_text())
 # This node's own port, so the certificate need not be checked.
 BASE = f"{SETTINGS['mesh_address']}:{SETTINGS['port']}"
-LIMIT_S = 300
+# The hub's two limits for a start.
+LIMIT_S = 900
 
 
 def request(url: str, method: str = "GET", body: object = None) -> HTTPRequest:
@@ -56,7 +57,7 @@ async def start(user: str, where: str) -> None:
         if error.code != 409:
             raise
     if not await server_of(user):
-        options = {"where": where, "cpus": 0.5, "memory": 1, "hours": 0.5}
+        options = {"where": where, "cpus": 1, "memory": 1, "hours": 0.5}
         await call("POST", f"/hub/api/users/{user}/servers/selftest", options)
     while server := await server_of(user):
         if server["ready"]:
