@@ -117,17 +117,12 @@ test('a wait that times out says what it waits for, and a running retry is no fa
   ])
 })
 
-test("a failure is final when it has lasted by the caller's clock", async () => {
+test('a failure is final when it has lasted as long as the caller says', async () => {
   const [web] = services({ web: 'failed' })
   const failing = { config: 2, services: [{ ...web, failed: [{ node: 'a', reason: 'slow' }] }] }
   const answers = [failing, failing, { config: 2, services: services({ web: 'ok' }) }]
-  for (const [stepMs, code] of [
-    [19_000, 0],
-    [20_000, 2],
-  ] as const) {
-    let nowMs = 0
-    await printedWhile(answers, code, {}, { failureNowMs: () => (nowMs += stepMs) })
-  }
+  await printedWhile(answers, 0, {}, { failedForMs: () => 3_600_000 })
+  await printedWhile(answers, 2, {}, { failedForMs: () => 0 })
 })
 
 test.run()

@@ -25,7 +25,7 @@ const POLL_MS = 500
 const REST_FACTOR = 10
 const MAX_POLL_MS = 5000
 /** A first failure is retried after 10 s, so it is final only when it has lasted longer. */
-const FAILED_FOR_MS = 20_000
+export const FAILED_FOR_MS = 20_000
 const NODES_SHOWN = 5
 /** Without a terminal, steps that change no role's health are printed at most this often. */
 const LOG_EVERY_MS = 15_000
@@ -81,8 +81,8 @@ interface Watched {
   readonly isPerNode?: boolean
   /** The command's own change, which is reported as soon as it is in effect. */
   readonly changed?: readonly ChangedRole[]
-  /** The clock by which a failure has to last. */
-  readonly failureNowMs?: () => number
+  /** How long a failure has to last, to be final now. */
+  readonly failedForMs?: () => number
 }
 
 /** Reasons that say no more than that the playbook has not finished. */
@@ -135,10 +135,10 @@ class Failures {
   #sinceMs = new Map<string, number>()
 
   /** Those of the failing roles that have been failing for long enough. */
-  lasting(failing: readonly ServiceStatus[], nowMs: number): ServiceStatus[] {
+  lasting(failing: readonly ServiceStatus[], nowMs: number, forMs: number): ServiceStatus[] {
     const sinceMs = (role: string): number => this.#sinceMs.get(role) ?? nowMs
     this.#sinceMs = new Map(failing.map(({ role }) => [role, sinceMs(role)]))
-    return failing.filter((each) => isFinal(each) && nowMs - sinceMs(each.role) >= FAILED_FOR_MS)
+    return failing.filter((each) => isFinal(each) && nowMs - sinceMs(each.role) >= forMs)
   }
 }
 
@@ -150,7 +150,7 @@ export async function awaitConverged(
   flags: WaitFlags,
   context: CommandContext,
   version = 0,
-  { role: only, isPerNode = false, changed = [], failureNowMs }: Watched = {},
+  { role: only, isPerNode = false, changed = [], failedForMs = () => FAILED_FOR_MS }: Watched = {},
 ): Promise<number> {
   const startMs = systemClock.now()
   const limitMs = waitLimitMs(flags)
@@ -184,7 +184,7 @@ export async function awaitConverged(
     if (isActive && open.length === 0) return 0
     const failing = isActive ? open.filter(({ health }) => health === 'failed') : []
     const isLate = nowMs - startMs >= limitMs
-    const lasting = failures.lasting(failing, failureNowMs?.() ?? nowMs)
+    const lasting = failures.lasting(failing, nowMs, failedForMs())
     const failed = isLate ? failing.filter(isFinal) : lasting
     if (failed.length === 0 && !isLate) continue
     for (const { role, failed: reasons } of failed) {

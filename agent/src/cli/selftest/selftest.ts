@@ -5,15 +5,15 @@ import { askOnce } from '../../cluster/client/control-client.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { escapeJson, escapeLine } from '../../engine/output/escape.ts'
 import { systemClock } from '../../shared/sys/clock.ts'
-import { starvedMs } from '../../shared/sys/machine.ts'
+import { isOverloaded } from '../../shared/sys/machine.ts'
 import { askMembers } from '../node/members.ts'
-import { awaitConverged, waitLimitMs } from '../node/services.ts'
+import { awaitConverged, FAILED_FOR_MS, waitLimitMs } from '../node/services.ts'
 import type { Outcome, SelftestFlags } from './check.ts'
 import { CLUSTER_CHECKS } from './cluster-checks.ts'
 import { roleChecks } from './role-checks.ts'
 
-/** An old PC that starts all services retries slowly, so time without a free CPU counts little. */
-const failureNowMs = (): number => systemClock.now() - 0.95 * starvedMs()
+/** On an old PC that starts all its services, some miss their own limits and then recover. */
+const failedForMs = (): number => (isOverloaded() ? 3_600_000 : FAILED_FOR_MS)
 
 /** Exit code 0: no check has failed; 1: one has. */
 export async function selftestCommand(
@@ -21,7 +21,7 @@ export async function selftestCommand(
   context: CommandContext,
 ): Promise<number> {
   waitLimitMs(flags)
-  if (flags.wait === true) await awaitConverged(flags, context, 0, { failureNowMs })
+  if (flags.wait === true) await awaitConverged(flags, context, 0, { failedForMs })
   const status = await askOnce<Status>({ ask: 'status' }, flags, context)
   const subject = { status, members: await askMembers(flags, context), flags, context }
   const all = [...CLUSTER_CHECKS, ...(await roleChecks(subject))]

@@ -1,6 +1,8 @@
 // Wires up what roles need to run services: placement, leaders, this node's progress and removals.
 // It gives the reconciler each role's inputs.
+
 import { dirname, join } from 'node:path'
+import { isOverloaded } from '../../shared/sys/machine.ts'
 import type { Desired } from '../config/document.ts'
 import { Controllers } from '../controllers/controllers.ts'
 import { SYSTEMD } from '../controllers/unit.ts'
@@ -130,6 +132,7 @@ export class Services {
       ...this.#port,
       stored: new StoredReceipts({ clock, folder: roleHistoryFolder(settings), stamp }),
       counters: this.counters,
+      isOverloaded,
       progress: this.progress,
       inputs: this.#inputs,
       works: () => this.works(),

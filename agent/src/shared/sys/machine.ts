@@ -56,9 +56,9 @@ export const ownCpu = {
   },
 }
 
-/** The time since the boot in which a program has waited for a CPU. 0 if Linux does not count it. */
-export const starvedMs = (): number =>
-  Number(/total=(\d+)/.exec(textOf('/proc/pressure/cpu'))?.[1] ?? 0) / 1000
+/** Programs have waited for a CPU during most of the last minutes. False if Linux does not say. */
+export const isOverloaded = (): boolean =>
+  Number(/avg300=(\d+)/.exec(textOf('/proc/pressure/cpu'))?.[1]) >= 50
 
 /** The battery of a mouse or a keyboard has the scope Device. */
 export function hasBattery(folder = '/sys/class/power_supply'): boolean {

@@ -59,4 +59,21 @@ test('a play ignores the members if the last did, and only its variables have ch
   }
 })
 
+test('an overloaded node puts its check off until it has time, for up to four hours', async () => {
+  for (const [overloadedMin, dueMin] of [
+    [0, 16],
+    [60, 66],
+    [999, 246],
+  ] as const) {
+    const clock = handClock()
+    const isOverloaded = () => clock.now() < overloadedMin * 60_000
+    receipt = new Receipt('web', clock, () => undefined, isOverloaded)
+    play([])
+    await clock.pass((dueMin - 7) * 60_000)
+    assert.deepEqual(receipt.reasons(receipt.withMarks(INPUTS)), [])
+    await clock.pass(7 * 60_000)
+    assert.deepEqual(receipt.reasons(receipt.withMarks(INPUTS)), ['periodic check'])
+  }
+})
+
 test.run()

@@ -33,6 +33,7 @@ export interface NodeReceiptsPort {
   /** The node is about to play the role without a coordinator. */
   readonly isPlayingAlone: (role: string) => boolean
   readonly onChange: () => void
+  readonly isOverloaded?: () => boolean
 }
 
 type Status = Required<Omit<PlayStatus, 'agreement'>> & PlayStatus
@@ -52,8 +53,8 @@ export class NodeReceipts {
   }
 
   #add(role: string): Receipt {
-    const { clock, onChange, stored, hasSucceeded } = this.#port
-    const receipt = new Receipt(role, clock, onChange)
+    const { clock, onChange, stored, hasSucceeded, isOverloaded } = this.#port
+    const receipt = new Receipt(role, clock, onChange, isOverloaded)
     this.#receipts.set(role, receipt)
     const last = hasSucceeded(role) ? stored.load(role) : undefined
     if (last !== undefined) receipt.restore(last)

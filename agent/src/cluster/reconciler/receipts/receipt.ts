@@ -18,6 +18,8 @@ export const LACKING = 'lacking'
 const CHECK_MS = 15 * 60_000
 /** Checks fall on this grid, so that members share a round. Each role has its own offset. */
 const CHECK_GRID_MS = 5 * 60_000
+/** An old PC can need all its time for the checks, and would never finish starting its services. */
+const OVERLOADED_CHECK_MS = 4 * 3_600_000
 /** Doubled each time. It is longer than a role takes to be overdue. */
 const NOT_READY_MS = 120_000
 
@@ -49,6 +51,7 @@ export class Receipt {
   readonly #clock: Clock
   readonly #offsetMs: number
   readonly #onChange: () => void
+  readonly #isOverloaded: () => boolean
   readonly #marks: Partial<Record<Mark, string>> = {}
   #last: (LastPlay & { readonly atMs: number }) | undefined
   #isRestored = false
@@ -62,7 +65,8 @@ export class Receipt {
   #notReadyMs = NOT_READY_MS
   readonly #timers = new Map<string, () => void>()
 
-  constructor(role: string, clock: Clock, onChange: () => void) {
+  constructor(role: string, clock: Clock, onChange: () => void, isOverloaded = () => false) {
+    this.#isOverloaded = isOverloaded
     this.#clock = clock
     this.#onChange = onChange
     this.#offsetMs = Buffer.from(role).reduce((sum, byte) => (sum * 7919 + byte) % CHECK_GRID_MS, 0)
@@ -142,7 +146,13 @@ export class Receipt {
     this.#isRestored = false
     const pastGridMs = (this.#clock.wall() + this.#offsetMs) % CHECK_GRID_MS
     // A second late, as a timer may fire early by the wall clock.
-    this.#after('check', CHECK_MS - pastGridMs + 1000, () => this.mark('periodic check'))
+    this.#after('check', CHECK_MS - pastGridMs + 1000, () => this.#check())
+  }
+
+  #check(): void {
+    if (this.#isOverloaded() && this.ageMs < OVERLOADED_CHECK_MS) {
+      this.#after('check', CHECK_GRID_MS, () => this.#check())
+    } else this.mark('periodic check')
   }
 
   drop(reason: string): void {
