@@ -1,4 +1,4 @@
-"""The program of cluster-os-jupyterhub-gate@.service."""
+"""The program of cluster-os-jupyterhub-gate.service."""
 
 from pathlib import Path
 

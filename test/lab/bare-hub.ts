@@ -57,7 +57,7 @@ export async function startBareHub(node: TestNode, flags = ''): Promise<string> 
     chown hub /state
     unit=/run/systemd/system/hub-gate
     sed 's,^ListenStream=.*,ListenStream=/gate/socket,' templates/*gate.socket.j2 >$unit.socket
-    sed 's,{{ jupyterhub_tool }},${ROLE},' templates/*gate@.service.j2 >$unit@.service
+    sed 's,{{ jupyterhub_tool }},${ROLE},' templates/*gate.service.j2 >$unit.service
     systemctl start hub-gate.socket
     systemd-run --unit hub-accounts --same-dir -E PYTHONPATH=../lib \\
       python3 -Bc ${quoteWord(FOLLOWER)}

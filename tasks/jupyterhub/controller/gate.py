@@ -9,13 +9,11 @@ import pwd
 import re
 import socket
 import subprocess
-import sys
 import time
 from typing import Any
 
-from cluster_os import wire
 from cluster_os.logins import current_users, reset_of
-from cluster_os.system import Failure, Refusal, Waiting, run, write_file
+from cluster_os.system import Refusal, Waiting, run, write_file
 
 from . import (
     gate_class,
@@ -28,13 +26,11 @@ from . import (
     gate_reports,
     gate_restore,
     gate_saved_work,
+    gate_server,
 )
 from .accounts import UNSAVED
 from .gate_owners import owner_of, site_user
 from .gate_users import Account, account_of, as_user, ask_users, groups_of, last_day_of
-
-HUB_UID = 60900
-MAX_REQUEST = 2**18
 
 
 def is_password(name: str, password: object) -> bool:
@@ -147,20 +143,6 @@ def answer(request: dict[str, Any]) -> object:
     raise Refusal("no such request")
 
 
-def main() -> None:
-    with socket.socket(fileno=os.dup(0)) as connection:
-        uid = wire.uid_of(connection)
-    reply: dict[str, object]
-    try:
-        if uid != HUB_UID:
-            raise Refusal("only the hub may ask")
-        reply = {"answer": answer(json.loads(sys.stdin.readline(MAX_REQUEST)))}
-    except (Refusal, Failure, OSError) as error:
-        reply = {"refused": str(error)}
-    except (KeyError, TypeError, ValueError):
-        reply = {"refused": "no such user, or the request is not understood"}
-    print(json.dumps(reply))
-
-
 if __name__ == "__main__":
-    main()
+    # systemd passes the socket as the first file after the standard ones.
+    gate_server.serve(socket.socket(fileno=3), answer)

@@ -22,9 +22,9 @@ const browserAt = (baseURL: string, headers = {}): Promise<APIRequestContext> =>
 async function post(hub: APIRequestContext, path: string, fields: object): Promise<string> {
   const headers = { 'Sec-Fetch-Mode': 'navigate' }
   const html = await (await hub.get(path, { headers })).text()
-  const xsrf = /name="_xsrf" value="(.*?)"/.exec(html)?.[1] ?? ''
+  const xsrf = /xsrf_token: "(.*?)"/.exec(html)?.[1] ?? ''
   const answer = await hub.post(path, { headers, form: { _xsrf: xsrf, ...fields } })
-  assert.equal(answer.status(), 200, await answer.text())
+  assert.equal(answer.status(), 200, /<main[^]*<\/main>/.exec(await answer.text())?.[0])
   return answer.url()
 }
 
