@@ -26,7 +26,7 @@ def start(tmp_path, monkeypatch):
         client.connect(str(tmp_path / "socket"))
         return client
 
-    def started(hub_uid=os.getuid()):
+    def started(hub_uid):
         monkeypatch.setattr(gate_server, "HUB_UID", hub_uid)
         with socket.create_server(str(tmp_path / "socket"), family=socket.AF_UNIX) as listener:
             fork = multiprocessing.get_context("fork")
@@ -46,7 +46,7 @@ def ask(client, line=b'{"ask": "pid"}\n'):
 
 
 def test_requests_are_independent_and_outlive_the_server(start):
-    connect, server = start()
+    connect, server = start(os.getuid())
     slow = connect()
     assert ask(connect(), b'{"ask": "crash"}\n') is None
     assert "not understood" in ask(connect(), b"[\n")["refused"]

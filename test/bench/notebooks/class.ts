@@ -43,8 +43,10 @@ async function runCell(browser: APIRequestContext, base: string, token: string):
   const started = await browser.post(`${base}/api/kernels`, { headers, data: { name: 'python3' } })
   assert.equal(started.status(), 201, await started.text())
   const { id } = (await started.json()) as { id: string }
+  const { cookies } = await browser.storageState()
+  const Cookie = cookies.map(({ name, value }) => `${name}=${value}`).join('; ')
   const channel = new WebSocket(`${base.replace('http', 'ws')}/api/kernels/${id}/channels`, {
-    headers,
+    headers: { ...headers, Cookie },
   })
   const header = { msg_id: id, msg_type: 'execute_request', session: id, version: '5.3' }
   const content = { code: 'print(6 * 7)', silent: false }
