@@ -92,6 +92,8 @@ def pod_config(
         "extra_labels": {"cluster-os/delete-when-down": "true"},
         "automount_service_account_token": False,
         "events_enabled": False,
+        # After its default of 3 s, which a class's start exceeds, KubeSpawner deletes the new pod.
+        "k8s_api_request_timeout": 30,
         "k8s_api_request_retry_timeout": 120,
         "volumes": [
             {
