@@ -9,6 +9,7 @@ import { builtInCatalog } from '../../cluster/role-settings/catalog.ts'
 import { providerOf } from '../../cluster/services/providers.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { ClusterError } from '../../shared/errors.ts'
+import { firstNames } from '../../shared/text/first-names.ts'
 import { loadBundled } from '../common/bundled.ts'
 import { installationFolder } from '../common/installed-program.ts'
 import { activeDesired } from '../role-settings/load.ts'
@@ -49,7 +50,8 @@ export function withPresentCredentials(
     }
   }
   if (lines.size === 0) return document
-  context.writeError(`the present password or link stays for ${listed([...lines.keys()])}\n`)
+  const named = firstNames([...lines.keys()], MAX_NAMED)
+  context.writeError(`the present password or link stays for ${named}\n`)
   return withEntries(document, 'users', lines)
 }
 
@@ -80,16 +82,12 @@ function roleLosses(wanted: Desired, active: Desired): Loss[] {
   return losses
 }
 
-function listed(names: readonly string[]): string {
-  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : ''
-  return `${names.slice(0, MAX_NAMED).join(', ')}${more}`
-}
-
 function described(losses: readonly Loss[]): string {
   const kinds = Map.groupBy(losses, ({ verb, noun }) => `${verb} the ${noun}`)
   const parts = [...kinds].map(([kind, same]) => {
     const words = same.length > 1 ? kind.replace(/( of)?$/, 's$1') : kind
-    return `${words} ${listed(same.map(({ name }) => name))}`
+    const names = same.map(({ name }) => name)
+    return `${words} ${firstNames(names, MAX_NAMED)}`
   })
   return parts.join(', and ')
 }
