@@ -16,6 +16,8 @@ from cluster_os.system import Failure, Refusal
 
 HUB_UID = 60900
 MAX_REQUEST = 2**18
+# Above the hub's own limits, in hub/node.py.
+MAX_FORKS = 96
 # The next request starts it again. So it takes no memory while idle, and runs a new release's code.
 LIFE_S = 60
 # Counting a large home takes longest.
@@ -47,7 +49,6 @@ def end_fork(*_: object) -> NoReturn:
 def answer_in_fork(connection: socket.socket, answer: Answer) -> NoReturn:
     try:
         os.setsid()
-        signal.signal(signal.SIGCHLD, signal.SIG_DFL)
         signal.signal(signal.SIGALRM, end_fork)
         signal.alarm(REQUEST_S)
         send(connection, reply_to(connection.makefile("rb").readline(MAX_REQUEST), answer))
@@ -57,12 +58,16 @@ def answer_in_fork(connection: socket.socket, answer: Answer) -> NoReturn:
 
 
 def serve(listener: socket.socket, answer: Answer) -> None:
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
-    until = time.monotonic() + LIFE_S
+    until, forks = time.monotonic() + LIFE_S, set[int]()
     while (left_s := until - time.monotonic()) > 0 and select.select([listener], [], [], left_s)[0]:
+        forks = {pid for pid in forks if os.waitpid(pid, os.WNOHANG)[0] == 0}
         with listener.accept()[0] as connection:
             if wire.uid_of(connection) != HUB_UID:
                 send(connection, {"refused": "only the hub may ask"})
-            elif os.fork() == 0:
+            elif len(forks) >= MAX_FORKS:
+                send(connection, {"refused": "too many requests at once"})
+            elif pid := os.fork():
+                forks.add(pid)
+            else:
                 listener.close()
                 answer_in_fork(connection, answer)

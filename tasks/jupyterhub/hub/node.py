@@ -10,7 +10,7 @@ from typing import Any
 from tornado import web
 
 AT_START = json.loads(Path("/secret/settings.json").read_text())
-# Each request is a process on the node. Those that may hang on SLURM or on /shared must not hold up logins.
+# The gate takes 96 requests at once. Those that may hang on SLURM or on /shared must not hold up logins.
 COUNTS = {"job": 20, "report": 16, "disk": 2, "keys": 4, "login": 16, "teacher": 6, "student": 8}
 COUNTS |= {"restore": 4, "class": 4, "pool": 3}
 # Handing in never waits for other students' pages, as its time counts.

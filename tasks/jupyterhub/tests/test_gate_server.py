@@ -62,3 +62,12 @@ def test_another_user_is_refused_before_anything_is_read(start):
     connect, _ = start(os.getuid() + 1)
     with connect() as client:
         assert json.loads(client.makefile().readline()) == {"refused": "only the hub may ask"}
+
+
+def test_a_request_beyond_the_limit_is_refused(start, monkeypatch):
+    monkeypatch.setattr(gate_server, "MAX_FORKS", 1)
+    connect, _ = start(os.getuid())
+    slow = connect()
+    with connect() as client:
+        assert json.loads(client.makefile().readline()) == {"refused": "too many requests at once"}
+    assert ask(slow)["answer"]["code"] == 7
