@@ -98,4 +98,22 @@ test('a systemd that does not answer is no drift, and hides none in the files', 
   await nextDrift('told', () => assert.equal(timesAsked(), 4))
 })
 
+test('a script that was late, after the play or since, is no drift', async () => {
+  const script = (text: string) => put(`${WATCHED}/script`, `#!/bin/sh\ncd ${root}; ${text}\n`)
+  for (const [afterPlay, since] of [
+    ['exit 124', 'echo port'],
+    ['echo port', 'exit 124'],
+  ] as const) {
+    await nextDrift('told', () => {
+      put('file', '')
+      script(afterPlay)
+      keep()
+      put('looks', '')
+      // The file drifts after the second look.
+      script(`echo >> looks; test $(wc -l < looks) = 2 && rm file; ${since}`)
+    })
+    await nextDrift('busy', () => assert.equal(readFileSync(join(root, 'looks'), 'utf8').length, 3))
+  }
+})
+
 test.run()
