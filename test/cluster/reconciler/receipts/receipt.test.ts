@@ -76,4 +76,16 @@ test('an overloaded node puts its check off until it has time, for up to four ho
   }
 })
 
+test('an overloaded node does not play again for a service that is still starting', async () => {
+  const clock = handClock()
+  receipt = new Receipt('web', clock, () => undefined, () => clock.now() < 3_600_000)
+  play([])
+  const holds = { isLeaderlessAfterBoot: false, isLeaderStarting: false, areManyDown: false }
+  receipt.report(INPUTS, { ...holds, isWaiting: false, isReady: false })
+  await clock.pass(59 * 60_000)
+  assert.deepEqual(receipt.reasons(receipt.withMarks(INPUTS)), [])
+  await clock.pass(7 * 60_000)
+  assert.ok(receipt.reasons(receipt.withMarks(INPUTS)).includes('not ready'))
+})
+
 test.run()

@@ -146,13 +146,15 @@ export class Receipt {
     this.#isRestored = false
     const pastGridMs = (this.#clock.wall() + this.#offsetMs) % CHECK_GRID_MS
     // A second late, as a timer may fire early by the wall clock.
-    this.#after('check', CHECK_MS - pastGridMs + 1000, () => this.#check())
+    this.#markAfter('periodic check', CHECK_MS - pastGridMs + 1000)
   }
 
-  #check(): void {
-    if (this.#isOverloaded() && this.ageMs < OVERLOADED_CHECK_MS) {
-      this.#after('check', CHECK_GRID_MS, () => this.#check())
-    } else this.mark('periodic check')
+  #markAfter(mark: Mark, delayMs: number): void {
+    this.#after(mark, delayMs, () => {
+      if (this.#isOverloaded() && this.ageMs < OVERLOADED_CHECK_MS) {
+        this.#markAfter(mark, CHECK_GRID_MS)
+      } else this.mark(mark)
+    })
   }
 
   drop(reason: string): void {
@@ -205,9 +207,9 @@ export class Receipt {
   #watchReadiness(isFine: boolean): void {
     if (isFine) {
       this.#notReadyMs = NOT_READY_MS
-      this.#cancel('ready')
-    } else if (!this.#timers.has('ready')) {
-      this.#after('ready', this.#notReadyMs, () => this.mark('not ready'))
+      this.#cancel('not ready')
+    } else if (!this.#timers.has('not ready')) {
+      this.#markAfter('not ready', this.#notReadyMs)
       this.#notReadyMs = Math.min(2 * this.#notReadyMs, CHECK_MS)
     }
   }
