@@ -18,6 +18,10 @@ from .view import VERSION, Values, View, parse_view, socket_path
 DEBOUNCE_S = 0.3
 # A service that has worked counts as out when it has failed for this long, whatever its grace period.
 OUTAGE_S = 15
+# After a pass without news, a controller rests this many times its CPU time, up to MAX_REST_S. On an
+# old PC, their polling would otherwise take the CPU from the services that they wait for.
+REST_FACTOR = 10
+MAX_REST_S = 60
 
 
 def wake() -> None:
@@ -29,6 +33,12 @@ def starved_s() -> float:
     """The time since the boot in which a program has waited for a CPU. 0 if Linux does not count it."""
     found = re.search(r"total=(\d+)", read_text(Path("/proc/pressure/cpu")))
     return int(found[1]) / 1e6 if found else 0
+
+
+def spent_s() -> float:
+    """The CPU time of this thread, and of the programs that have ended."""
+    times = os.times()
+    return time.thread_time() + times.children_user + times.children_system
 
 
 def is_pending(environment: Values) -> bool:
@@ -134,9 +144,12 @@ class Controller(ABC):
                     return
                 delay_s = None if rest or view is None else 0
             assert view is not None
+            before_s = spent_s()
             status = self.status(view)
+            delay_s = self.interval_s if status["state"] == "ready" else self._retry_s
             if (line := json.dumps(status)) != sent:
                 agent.sendall(line.encode() + b"\n")
                 sent = line
+            else:
+                delay_s = max(delay_s, min(REST_FACTOR * (spent_s() - before_s), MAX_REST_S))
             time.sleep(DEBOUNCE_S)
-            delay_s = self.interval_s if status["state"] == "ready" else self._retry_s

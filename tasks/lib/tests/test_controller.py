@@ -1,4 +1,6 @@
+import itertools
 import os
+import socket
 import time
 
 import pytest
@@ -114,3 +116,24 @@ def test_a_service_is_not_ready_while_its_next_environment_is_to_come(about, sta
 def test_a_failed_program_gives_its_cause_and_not_the_hint_after_it():
     with pytest.raises(Failure, match=r"^sh: error: no disk$"):
         run("sh", "-c", "printf 'working\\nerror: no disk\\nhint: add one\\n' >&2; exit 1")
+
+
+@pytest.mark.parametrize(("pass_s", "rest_s"), [(0.01, 5), (3, 30), (50, 60)])
+def test_a_pass_without_news_rests_by_what_it_has_cost(monkeypatch, pass_s, rest_s):
+    controller, delays, spent = Raising(), [], itertools.count(0, pass_s)
+    controller.error, controller.interval_s = None, 5
+    ours, agent = socket.socketpair()
+    agent.sendall(b"view\n")
+
+    def select(files, _writes, _errors, delay_s):
+        delays.append(delay_s)
+        if len(delays) == 4:
+            agent.shutdown(socket.SHUT_WR)
+        return [files[:1] if len(delays) in (1, 4) else []]
+
+    monkeypatch.setattr("cluster_os.controller.select.select", select)
+    monkeypatch.setattr("cluster_os.controller.spent_s", lambda: next(spent))
+    monkeypatch.setattr("cluster_os.controller.parse_view", lambda _: View(Node("a", "a", ""), {}))
+    with ours, agent:
+        controller._follow(ours, -1)
+    assert delays == [None, 0, 5, rest_s]
