@@ -17,7 +17,7 @@ import {
   specifiers,
 } from './tidy/imports.ts'
 import { purity, sleeps } from './tidy/purity.ts'
-import { ownFolders } from './tidy/services.ts'
+import { cpuShares, ownFolders } from './tidy/services.ts'
 import {
   defaultExports,
   fileSizes,
@@ -69,6 +69,7 @@ const RULES: [sentence: string, rule: Rule, planted: Planted[][]][] = [
       ['tasks/b/role.yml', path],
     ]),
   ],
+  ['a nice unit has a CPU weight', cpuShares, [[['tasks/a/a.service', '[Service]\nNice=10']]]],
   [
     'imports go one way: bin > cli > cluster > engine > shared',
     layers,

@@ -1,4 +1,4 @@
-// The rule that a service keeps to its own folders.
+// Rules for services: each keeps to its own folders, and states its share of the CPUs.
 import type { Finding, SourceFile } from './source.ts'
 
 /** Paths that any service may use: docs/development/decisions/0020-controllers.md. */
@@ -32,3 +32,9 @@ export function ownFolders(files: readonly SourceFile[]): Finding[] {
       )
   })
 }
+
+/** Once any unit has a cgroup for CPUs, as slurmd has, Nice= counts only within a unit. */
+export const cpuShares = (files: readonly SourceFile[]): Finding[] =>
+  files
+    .filter(({ text }) => /^Nice=/m.test(text) && !/^(?:CPUWeight|Slice)=/m.test(text))
+    .map(({ path }) => ({ path, line: 1, message: 'has Nice= without CPUWeight=' }))

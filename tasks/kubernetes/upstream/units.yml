@@ -1,4 +1,5 @@
 # The units of upstream Kubernetes, for unit.j2. Paths begin at /var/lib/cluster-os-kubernetes.
+# The control plane gets the CPU first. Its programs end if their start or a lease takes too long.
 kube-containerd:
   about: containerd of Kubernetes
   start: /usr/bin/containerd --config containerd.toml
@@ -15,7 +16,7 @@ kube-etcd:
     --peer-client-cert-auth --peer-trusted-ca-file server/etcd.crt
     --peer-cert-file server/etcd.pem --peer-key-file server/etcd.pem
     --heartbeat-interval 250 --election-timeout 2500
-  more: [EnvironmentFile=/var/lib/cluster-os-kubernetes/server/etcd.env]
+  more: [EnvironmentFile=/var/lib/cluster-os-kubernetes/server/etcd.env, CPUWeight=1000]
 kube-apiserver:
   about: Kubernetes API server
   start: >-
@@ -35,7 +36,7 @@ kube-apiserver:
     --service-cluster-ip-range 10.43.0.0/16
   mutating: ' --feature-gates MutatingAdmissionPolicy=true --runtime-config admissionregistration.k8s.io/v1beta1=true'
   # It has no state. After SIGTERM it would wait a minute for its watches, and for an etcd without a majority.
-  more: [KillSignal=SIGKILL, SuccessExitStatus=SIGKILL]
+  more: [KillSignal=SIGKILL, SuccessExitStatus=SIGKILL, CPUWeight=1000]
 kube-controller-manager:
   about: Kubernetes controller manager
   start: >-
@@ -43,9 +44,11 @@ kube-controller-manager:
     --secure-port 0 --use-service-account-credentials --allocate-node-cidrs --cluster-cidr 10.42.0.0/16
     --root-ca-file server/ca.crt --cluster-signing-cert-file server/ca.crt --cluster-signing-key-file server/ca.key
     --service-account-private-key-file server/accounts.key
+  more: [CPUWeight=1000]
 kube-scheduler:
   about: Kubernetes scheduler
   start: /opt/cluster-os/kubernetes/bin/kube-scheduler --kubeconfig server/scheduler.conf --secure-port 0
+  more: [CPUWeight=1000]
 kubelet:
   about: kubelet
   start: >-
