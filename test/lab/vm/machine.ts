@@ -20,6 +20,7 @@ export const VM_TOOLS = {
   [`${OVMF}/OVMF_CODE_4M.secboot.fd`]: 'ovmf',
   xorriso: 'xorriso',
   dnsmasq: 'dnsmasq-base',
+  faketime: 'faketime',
 }
 
 /** Without KVM, QEMU translates a library again for each new address, which doubles start times. */
@@ -27,6 +28,23 @@ export const FIXED_ADDRESSES =
   accelerator() === 'tcg'
     ? 'echo kernel.randomize_va_space=0 | tee /etc/sysctl.d/emulated.conf | sysctl -p-'
     : 'true'
+
+const SLOW_RATE = 0.2
+let slowSinceMs: number | undefined
+
+/**
+ * Without KVM, two cores emulate a PC that is 30 times slower than they are, and cannot keep up with
+ * the timers of all services. With a clock at a fifth of the speed it is 6 times slower, as a very
+ * old PC. All such machines have the same time. Linux needs `no_timer_check`.
+ */
+export function slowClock(): NodeJS.ProcessEnv {
+  if (accelerator() !== 'tcg') return {}
+  const behindS = ((1 - SLOW_RATE) * (Date.now() - (slowSinceMs ??= Date.now()))) / 1000
+  return {
+    LD_PRELOAD: '/usr/$LIB/faketime/libfaketimeMT.so.1',
+    FAKETIME: `-${Math.max(0, Math.round(behindS))} x${SLOW_RATE}`,
+  }
+}
 
 /** An arm64 machine is given its kernel, and needs none. */
 export type Firmware = 'bios' | 'uefi' | 'secure' | 'arm64'
@@ -118,12 +136,12 @@ export class Machine extends Screen {
     folder: string,
     firmware: Firmware,
     devices: readonly string[][],
-    board = name,
+    { board = name, env = {} }: { board?: string; env?: NodeJS.ProcessEnv } = {},
   ) {
     super(name)
     this.#monitor = join(folder, `${name}.monitor`)
     const isArm = firmware === 'arm64'
-    this.#child = spawn(isArm ? 'qemu-system-aarch64' : 'qemu-system-x86_64', [
+    const words = [
       '-nodefaults',
       '-no-reboot',
       '-display',
@@ -131,7 +149,8 @@ export class Machine extends Screen {
       '-m',
       '2048',
       '-accel',
-      isArm ? 'tcg' : accelerator(),
+      // All services have more code than the default of 1 GiB holds.
+      isArm || accelerator() === 'tcg' ? 'tcg,tb-size=2047' : 'kvm',
       '-cpu',
       isArm ? 'cortex-a72' : processor(),
       '-device',
@@ -142,7 +161,9 @@ export class Machine extends Screen {
       `unix:${this.#monitor},server=on,wait=off`,
       ...firmwareOptions(firmware, join(folder, `${board}.vars`)),
       ...devices.flat(),
-    ])
+    ]
+    const program = isArm ? 'qemu-system-aarch64' : 'qemu-system-x86_64'
+    this.#child = spawn(program, words, { env: { ...process.env, ...env } })
     this.show(this.#child)
     running.add(this)
     this.#ended = once(this.#child, 'close').then(() => running.delete(this))

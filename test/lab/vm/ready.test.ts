@@ -17,7 +17,7 @@ import {
   runFirstCell,
   typePasswords,
 } from './keyboard.ts'
-import { device, Machine, stopMachines, VM_LIMIT_MS } from './machine.ts'
+import { device, Machine, slowClock, stopMachines, VM_LIMIT_MS } from './machine.ts'
 import { Room } from './room.ts'
 import { IMAGE, Workshop } from './workshop.ts'
 
@@ -25,10 +25,10 @@ const test = labSuite('lab/vm/ready', { timeoutMs: 3 * VM_LIMIT_MS })
 
 const GENERATOR = 'usr/lib/systemd/system-generators/cluster-os-welcome'
 const PC = ['-m', '8192', '-smp', '2']
-/** Kernel options that make emulation faster. The first does what FIXED_ADDRESSES does. */
+/** Kernel options that make emulation faster. The first does what FIXED_ADDRESSES does; the last is for `slowClock`. */
 const FASTER = Array.from(
-  ' norandmaps mitigations=off',
-  (key) => ({ ' ': 'spc', '=': 'equal' })[key] ?? key,
+  ' norandmaps mitigations=off no_timer_check',
+  (key) => ({ ' ': 'spc', '=': 'equal', _: 'shift-minus' })[key] ?? key,
 )
 /** In the stick's menu. */
 const KEYS = { install: ['down', 'ret'], live: ['e', 'down', 'down', 'end', ...FASTER, 'ctrl-x'] }
@@ -40,7 +40,8 @@ let first: string
 
 async function fromStick(name: string, entry: 'live' | 'install', ...devices: string[][]) {
   const stick = device.stick(shop.at('stick.img'), 'readonly')
-  const machine = new Machine(`ready-${name}`, shop.folder, 'secure', [PC, stick, ...devices], name)
+  const more = { board: name, env: entry === 'live' ? slowClock() : {} }
+  const machine = new Machine(`ready-${name}`, shop.folder, 'secure', [PC, stick, ...devices], more)
   await machine.expect(/Install Cluster-OS on a disk/)
   for (const key of KEYS[entry]) await machine.control(`sendkey ${key}`)
   return machine
@@ -54,7 +55,9 @@ async function startLive(name: string): Promise<Machine> {
 }
 
 const fromDisk = (name: string, cable: string[]): Machine =>
-  new Machine(`ready-${name}`, shop.folder, 'secure', [PC, device.nvme(shop.at(name)), cable], name)
+  new Machine(`ready-${name}`, shop.folder, 'secure', [PC, device.nvme(shop.at(name)), cable], {
+    board: name,
+  })
 
 async function install(name: string): Promise<void> {
   await $`truncate --size 32G ${shop.at(name)}`
