@@ -27,6 +27,7 @@ const USERS = `users:
   lise: {groups: [physics, video], comment: <i>Lise</i>}
   otto: {groups: [physics]}
   olga: {groups: [algebra]}
+  both: {groups: [physics, algebra]}
   boss: {groups: [physics]}
   rooted: {groups: [physics, sudo]}
   builder: {groups: [physics, docker]}
@@ -149,6 +150,7 @@ test("she is refused for another course's student, a teacher, an admin and anybo
     root: /root is not a student/,
     colleague: /colleague is not a student/,
     emmy: /emmy is a teacher/,
+    both: /both is also in algebra, which you do not teach/,
     boss: /boss is an admin/,
     rooted: /group sudo/,
     builder: /group docker/,

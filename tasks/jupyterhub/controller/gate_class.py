@@ -55,6 +55,15 @@ def privilege_of(account: Account) -> str:
     return "may use sudo" if has_sudo_rule(account.pw_name) else ""
 
 
+def other_course(teacher: Account, student: Account) -> str:
+    """Empty if the teacher teaches all of the student's courses."""
+    names, own = {each.gr_name for each in grp.getgrall()}, groups_by_name(teacher).keys()
+    for name in sorted(groups_by_name(student)):
+        if name + TEACHERS in names and not {name, name + TEACHERS} <= own:
+            return f"is also in {name}, which you do not teach"
+    return ""
+
+
 def roster(teacher: Account, course: str) -> list[dict[str, str]]:
     accounts, states = students(teacher, course), ask_users("states", {})
     return [
@@ -63,8 +72,10 @@ def roster(teacher: Account, course: str) -> list[dict[str, str]]:
     ]
 
 
-def new_link(student: str, is_hub_admin: bool) -> Any:
-    if why := "is an admin" if is_hub_admin else privilege_of(pwd.getpwnam(student)):
+def new_link(teacher: Account, student: str, is_hub_admin: bool) -> Any:
+    account = pwd.getpwnam(student)
+    privilege = "is an admin" if is_hub_admin else privilege_of(account)
+    if why := privilege or other_course(teacher, account):
         raise Refusal(f"{student} {why}. Only the operator can make that link.")
     return ask_users("reset", {"user": student}, "user")
 
@@ -98,9 +109,10 @@ def act(request: dict[str, Any]) -> object:
     )
     outcome = "refused"
     try:
-        if student not in [each.pw_name for each in students(account_of(teacher), course)]:
+        account = account_of(teacher)
+        if student not in [each.pw_name for each in students(account, course)]:
             raise Refusal(f"{student} is not a student of {course}.")
-        answer = new_link(student, request["is_admin"]) if action == "link" else None
+        answer = new_link(account, student, request["is_admin"]) if action == "link" else None
         outcome = "allowed"
         return answer
     finally:
