@@ -39,9 +39,9 @@
     - name: Remove the profile from commands over SSH
       lineinfile: {path: /etc/bash.bashrc, line: "{{ shared_bashrc }}", state: absent}
 
-    - name: Remove the lists of trusted repositories
+    - name: Remove the lists of trusted repositories, and Git's remote helper
       file: {path: "{{ item }}", state: absent}
-      loop: ["{{ shared_handouts }}", "/etc/{{ shared_unit }}-projects.gitconfig"]
+      loop: ["{{ shared_handouts }}", "{{ shared_git_remote }}", "/etc/{{ shared_unit }}-projects.gitconfig"]
 
     - name: Remove the settings
       file: {path: "{{ shared_state }}/{{ item }}", state: absent}

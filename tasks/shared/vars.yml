@@ -11,6 +11,8 @@ shared_header: Written by the role {{ shared_name }} of Cluster-OS.
 shared_run: "{{ playbook_dir }}/run"
 # Written by the controller.
 shared_handouts: /etc/{{ shared_unit }}-handouts.gitconfig
+# Git finds it by the name in those settings.
+shared_git_remote: /usr/local/bin/git-remote-{{ shared_unit }}
 # `ssh NODE COMMAND` reads only /etc/bash.bashrc. A shell on a terminal has the profile from its login.
 shared_bashrc: >-
   case $- in *i*) ;; *) test ! -r /etc/profile.d/{{ shared_unit }}.sh || . /etc/profile.d/{{ shared_unit }}.sh ;; esac

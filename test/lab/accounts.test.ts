@@ -113,7 +113,7 @@ test('a class is created with no play, in one batch, and as useradd would', asyn
   assert.deepEqual(log.match(/^create the account .*/gm), ['create the account a.b'])
   await operator.operated('user add s0 --groups class-teachers')
   const trusted = await node.read('cat /etc/cluster-os-shared-handouts.gitconfig')
-  assert.match(trusted, /= \/shared\/groups\/class\/handouts\/\*$/)
+  assert.match(trusted, /insteadOf = \/shared\/groups\/class\/handouts\/$/m)
   await node.read('pwck -qr && grpck -r')
   await assertNothingPending(node)
 })

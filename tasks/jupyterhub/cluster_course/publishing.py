@@ -15,7 +15,7 @@ from cluster_os.page_requests import Actions, Request, confirm, in_home
 from cluster_os.system import Failure, link, write_file
 
 from .folders import locked, time_text
-from .repository import SOURCE, Handout, commit_in, find, git, place_of
+from .repository import NESTED, SOURCE, Handout, commit_in, find, git, place_of, trusting_git
 
 Files = dict[str, bytes]
 # In the course's folder. They hold solutions and students' work.
@@ -71,8 +71,12 @@ def consequences(course: str, old: Files, new: Files, is_published: bool) -> lis
 
 def commit(folder: Path, message: str) -> bool:
     """False if nothing has changed."""
+    # Git would enter a nested repository that the index has, and use the settings there.
+    entries = os.fsdecode(git(folder, "ls-files", "-z", "--stage")).split("\0")
+    if nested := [each.partition("\t")[2] for each in entries if each.startswith(NESTED)]:
+        git(folder, "update-index", "--force-remove", "--", *nested)
     git(folder, "add", "--all")
-    if has_changed := bool(git(folder, "status", "--porcelain")):
+    if has_changed := bool(git(folder, "diff", "--cached", "--name-only")):
         git(folder, "commit", "--quiet", "--message", message)
     return has_changed
 
@@ -184,7 +188,7 @@ def publish(request: Request) -> list[str]:
     lines = [] if source == place_of(course).resolve() / name else claim(course, name)
     confirm(request, lines + consequences(course, {}, files, is_published=True))
     free(target).mkdir(exist_ok=True)
-    git(target, "init", "--quiet", "--shared=0664", "--initial-branch=main")
+    trusting_git(target, "init", "--quiet", "--shared=0664", "--initial-branch=main")
     store(Handout(target), source, files, f"Publish {name} from {source}")
     return [f"{name} is published.", *notes]
 

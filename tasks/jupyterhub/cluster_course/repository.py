@@ -3,7 +3,9 @@
 import io
 import os
 import pwd
+import re
 import subprocess
+import tempfile
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -23,7 +25,11 @@ PLACES = {
 }
 # In a handout's .git: the folder that it was published from.
 SOURCE = "cluster-os-source-v1"
-LINK, PROGRAM = "120000", "100755"
+LINK, PROGRAM, NESTED = "120000", "100755", "160000"
+# The shared parts of .git, as in gitrepository-layout(5), without `config` and `hooks`.
+DATA = ("objects", "refs", "packed-refs", "reftable", "shallow", "info", "logs")
+# The settings without which Git cannot read those.
+FORMAT = re.compile(r"^[ \t]*(?:objectformat|refstorage) = \w+$", re.I | re.M)
 
 
 class Entry(NamedTuple):
@@ -35,7 +41,7 @@ def place_of(course: str, state: str = "published") -> Path:
     return hand_in.GROUPS / course / PLACES[state]
 
 
-def git(folder: Path, *words: str, stdin: str = "") -> bytes:
+def trusting_git(folder: Path, *words: str, stdin: str = "", **env: str) -> bytes:
     """Without the user's own settings, which could leave files out or change their line ends."""
     settings = {
         "core.excludesFile": os.devnull,
@@ -48,12 +54,29 @@ def git(folder: Path, *words: str, stdin: str = "") -> bytes:
     ended = subprocess.run(
         ["git", "-C", folder, "--git-dir=.git", *options, *words],
         input=stdin.encode(),
-        env=os.environ | {"GIT_CONFIG_GLOBAL": os.devnull},
+        env=os.environ | {"GIT_CONFIG_GLOBAL": os.devnull} | env,
         capture_output=True,
     )
     if ended.returncode:
         raise Failure(f"git: {ended.stderr.decode(errors='replace').strip()[-300:]}")
     return ended.stdout
+
+
+def git(folder: Path, *words: str, stdin: str = "") -> bytes:
+    """Also without the repository's settings and hooks: they would run a teacher's programs."""
+    own = folder.absolute() / ".git"
+    settings = [
+        "[core]\nrepositoryFormatVersion = 1\nsharedRepository = 0664",
+        # It would outlive the temporary folder.
+        "[maintenance]\nauto = false",
+        "[extensions]",
+        *FORMAT.findall(read_text(own / "config")),
+    ]
+    with tempfile.TemporaryDirectory() as common:
+        Path(common, "config").write_text("\n".join(settings))
+        for name in DATA:
+            Path(common, name).symlink_to(own / name)
+        return trusting_git(folder, *words, stdin=stdin, GIT_COMMON_DIR=common)
 
 
 def commit_in(folder: Path, revision: str) -> str:

@@ -17,7 +17,17 @@ from cluster_os.system import Failure, commit, read_json, read_text, write_file
 
 from .folders import entries_in, locked
 from .merging import is_used, merge_lines, merge_notebooks
-from .repository import LINK, PROGRAM, Entry, Handout, commit_in, find, git, place_of, tree_in
+from .repository import (
+    LINK,
+    PROGRAM,
+    Entry,
+    Handout,
+    commit_in,
+    find,
+    place_of,
+    tree_in,
+    trusting_git,
+)
 
 # In the student's `folder`: the handout's `name`, its `commit`, and the blob of each of its `files`.
 RECORD = ".handout-v1.json"
@@ -46,8 +56,9 @@ def copy_in(folder: Path, course: str) -> Copy | None:
         # nbgitpuller's clone, from a link of release 1.1.
         origin = f"{place_of(course) / folder.name}"
         if str(place_of(course)) in read_text(folder / ".git/config"):
-            if git(folder, "config", "remote.origin.url").decode().strip().rstrip("/") == origin:
-                base = git(folder, "merge-base", "HEAD", "@{upstream}").decode().strip()
+            url = trusting_git(folder, "config", "remote.origin.url").decode()
+            if url.strip().rstrip("/") == origin:
+                base = trusting_git(folder, "merge-base", "HEAD", "@{upstream}").decode().strip()
                 files = {path: each.blob for path, each in tree_in(folder, base).items()}
                 return Copy(folder, folder.name, base, files)
     return None

@@ -138,3 +138,49 @@ def test_a_repository_made_by_hand_is_a_handout_with_its_links_and_programs(cour
     assert (course.open("own")[0] / "run").read_text() == "2"
     with pytest.raises(Failure, match="has no branch typo"):
         course.open("own", branch="typo")
+
+
+def plant_programs(folder, trace):
+    """Settings and hooks that append to `trace` when Git uses them."""
+    program = folder / ".git/hooks/post-commit"
+    program.parent.mkdir(exist_ok=True)
+    program.write_text(f'#!/bin/sh\necho "$0 $*" >>{trace}\nexit 1\n')
+    program.chmod(0o755)
+    (folder / ".git/info/attributes").write_text("* filter=own\n")
+    with (folder / ".git/config").open("a") as config:
+        config.write(f"""[core]\nfsmonitor = {program}\n[filter "own"]\nclean = {program}
+            [remote "lazy"]\npromisor = true\nurl = .\nuploadpack = {program}\n""")
+
+
+def test_no_hook_or_setting_of_a_handout_runs_for_a_teacher_or_a_student(course, monkeypatch):
+    monkeypatch.delenv("GIT_NO_LAZY_FETCH", raising=False)
+    course.publish({"a": "1"})
+    trace, handout = course.teacher / "trace", course.handouts / "week1"
+    commit = "git -c user.name=a -c user.email=a@example.edu commit -qm One"
+    script = f"git init -q .inner; cd .inner; echo 1 >a; git add a; {commit}"
+    subprocess.run(["sh", "-ec", script], cwd=handout, check=True)
+    course.publish({"a": "2"})
+    for folder in (handout, handout / ".inner"):
+        plant_programs(folder, trace)
+    course.publish({"a": "3"})
+    course.do("handout-rename", name="week1", to="intro")
+    first = course.do("handout", name="intro")["changes"][-1]["version"]
+    course.agree("handout-back", name="intro", version=first)
+    assert (course.open("intro")[0] / "a").read_text() == "1"
+    # Git would fetch a commit that is missing.
+    with pytest.raises(Failure, match="has no branch"):
+        course.open("intro", branch="1" * 40)
+    assert not trace.exists(), trace.read_text()
+
+
+def test_a_repository_with_sha256_is_a_handout_too(course):
+    subprocess.run(["git", "init", "-q", "--object-format=sha256", course.handouts / "week1"])
+    course.publish({"a": "1"})
+    assert (course.open()[0] / "a").read_text() == "1"
+
+
+def test_the_other_teachers_can_write_what_git_creates(course):
+    course.publish({"a": "1"})
+    course.publish({"a": "2"})
+    folders = [*(course.handouts / "week1/.git/objects").glob("??")]
+    assert {each.stat().st_mode & 0o777 for each in folders} == {0o775}

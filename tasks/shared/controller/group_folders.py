@@ -31,10 +31,13 @@ PROJECTS = Path(f"/etc/cluster-os-{NAME}-projects.gitconfig")
 
 
 def trust_repositories(view: View) -> None:
-    """Git refuses another user's repository, and so would nbgitpuller."""
+    """Git refuses another user's repository. Handouts get templates/git-remote.j2 for a clone."""
     courses = sorted(name for name in view.groups if name + TEACHERS in view.groups)
-    lines = [f"  directory = {GROUPS / name}/handouts/*\n" for name in courses]
-    write_file(HANDOUTS, "".join(["[safe]\n", *lines]), 0o644)
+    lines = [
+        f'[url "cluster-os-{NAME}::{path}"]\n  insteadOf = {path}\n  insteadOf = file://{path}\n'
+        for path in (f"{GROUPS / name}/handouts/" for name in courses)
+    ]
+    write_file(HANDOUTS, "".join(lines), 0o644)
     # Not in a course or its teams, where a student's repository could run a program as the teacher.
     others = [name for name, gid in view.groups.items() if gid not in TEAM_GIDS]
     projects = sorted(e for e in others if e not in courses and not e.endswith(TEACHERS))
