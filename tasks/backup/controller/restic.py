@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import threading
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
@@ -42,10 +42,16 @@ class TargetFull(Failure):
     pass
 
 
+class TarRefused(Failure):
+    pass
+
+
 # restic retries for 15 minutes, and before 0.17 it has one exit code for everything.
 RETRY = re.compile(r"\w+\(<.* returned error")
 FULL = r"(?i)Save\(<.*(no space left|quota|SSH_FX_FAILURE|minimum free|storage full)"
 CAUSES: list[tuple[str, type[Failure], str]] = [
+    # First, as its line has a file's name.
+    ("archive/tar: cannot encode header", TarRefused, "restic cannot put a file into an archive"),
     (FULL, TargetFull, "the target is full"),
     ("wrong password", Failure, "wrong password for the backups on the target"),
     ("Host key verification failed", Failure, "the SFTP server's host key has changed"),
@@ -198,7 +204,7 @@ class Repository:
         ]
         return sorted(found, key=lambda each: each.time)
 
-    def walk(self, backup: Backup, *words: str) -> Iterator[Values]:
+    def walk(self, backup: Backup, *words: str) -> Generator[Values, None, None]:
         """These paths and what is directly in them, or with `--recursive` all below them.
         Bytes that are not UTF-8 are replaced, so two entries can have the same path."""
         with self.stream("ls", "--no-lock", "--json", backup.id, *words) as output:

@@ -4,13 +4,14 @@ import json
 import os
 import pwd
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
 from cluster_os.system import Failure
 from cluster_os.view import Values
 
-from . import room
+from . import dump, room
 from .restic import Backup, Repository, confined, time_of
 from .settings import Say
 from .unpack import ENTER, READ, may_access, mode_of
@@ -131,12 +132,13 @@ def restore(
     job["bytes"] = room.require(repository, backup, entry["path"], to, disk, reader.uid)
     command = [*confined({each: each for each in folders}), str(PROGRAM), "unpack"]
     result: Values = {"error": "the restore was cut off"}
+    pipe = subprocess.PIPE
     with (
-        repository.stream("dump", "--no-lock", backup.id, entry["path"]) as content,
-        subprocess.Popen(
-            [*command, json.dumps(job)], stdin=content, stdout=subprocess.PIPE
-        ) as child,
+        ThreadPoolExecutor() as pool,
+        subprocess.Popen([*command, json.dumps(job)], stdin=pipe, stdout=pipe) as child,
     ):
+        assert child.stdin
+        feeding = pool.submit(dump.feed, repository, backup, entry["path"], child.stdin)
         for message in map(json.loads, child.stdout or []):
             if "progress" in message:
                 say(message["progress"])
@@ -145,6 +147,7 @@ def restore(
         # Where the data ends early, restic has the cause.
         if "error" in result and not result.get("is_cut_off"):
             raise Failure(result["error"])
+        feeding.result()
     if "error" in result:
         raise Failure(result["error"])
     if count := result.pop("skipped"):

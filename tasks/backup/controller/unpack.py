@@ -9,6 +9,7 @@ import secrets
 import sys
 import tarfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
@@ -139,13 +140,24 @@ def info_of(entry: Values) -> tarfile.TarInfo:
     return about
 
 
+def members_of(archive: tarfile.TarFile) -> Iterator[tarfile.TarInfo]:
+    """Each once, also if the archive starts over: see dump.py."""
+    first, position, done = None, 0, 0
+    while member := archive.next():
+        # It would keep every header in memory.
+        archive.members.clear()  # type: ignore[attr-defined]
+        first = first or member.name
+        position = 1 if member.name == first else position + 1
+        if position > done:
+            done = position
+            yield member
+
+
 def unpack_folder(job: Values, source: IO[bytes], writer: Writer) -> None:
     # A folder's content follows it directly.
     left_out: Path | None = None
     with tarfile.open(fileobj=source, mode="r|") as archive:
-        while member := archive.next():
-            # It would keep every header in memory.
-            archive.members.clear()  # type: ignore[attr-defined]
+        for member in members_of(archive):
             inside = Path(os.path.normpath(Path("/", member.name))).relative_to(
                 job["entry"]["path"]
             )

@@ -1,4 +1,5 @@
 import json
+import os
 import shlex
 
 import pytest
@@ -24,6 +25,27 @@ def test_odd_files_come_back_and_a_sparse_one_larger_than_the_disk(machine: Mach
         assert not machine.ask("load")
     assert sh(HASHES) == before and (HOME / "odd/old").stat().st_mtime == 1
     assert (HOME / "odd/sparse").stat().st_blocks * 512 < 2 * 2**20
+
+
+@pytest.mark.parametrize("marked", ["-rf", "closed/0", "many"])
+def test_a_folder_comes_back_whole_if_an_attribute_has_an_equals_sign(
+    machine: Machine, marked: str
+) -> None:
+    sh(f"mkdir odd; cd odd; {ODD}; mkfifo many/pipe; head -c 3M /dev/urandom >random")
+    sh(f"cd odd; rm sparse; truncate -s 9M sparse; install -m 600 -o {OTHER} acl private", 0)
+    os.setxattr(HOME / "odd" / marked, "user.a=b", b"c")
+    sh("find odd -exec touch -hd @7 {} +", 0)
+    state = f"{HASHES}; find odd ! -type l,p,s -printf '%p %m %T@\\n' -o -type l -printf '%l\\n'"
+    before = sh(f"{{ {state}; }} | sort", 0)
+    count = len(sh("find odd -type f,l -printf x", 0))
+    machine.ask("backup")
+    sh("rm -r odd", 0)
+    result = machine.ask("restore", path=HOME / "odd")
+    assert (result["restored"], result["kept"]) == (count, 0)
+    assert sh(f"{{ {state}; }} | sort", 0) == before
+    with pytest.raises(Failure, match="skipped 1$"):
+        machine.ask("restore", USER, path=HOME / "odd", to=HOME / "copy")
+    assert (HOME / "copy/sparse").exists() and not (HOME / "copy/private").exists()
 
 
 def test_a_repeated_recovery_keeps_whole_files_and_the_holes_of_others(machine: Machine) -> None:
