@@ -5,12 +5,14 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readLive } from '../../../agent/src/cluster/node/live-inventory.ts'
+import { isUpgrading, type MemberView } from '../../../agent/src/cluster/node/member-view.ts'
 import {
   type DigestInputs,
   folderDigest,
   fromEverywhere,
   inputDigestOf,
   localInputDigestOf,
+  packageDigest,
 } from '../../../agent/src/cluster/reconciler/input-digest.ts'
 import {
   type Inventory,
@@ -118,6 +120,19 @@ test('a folder is what its files are called and hold, and not when or how they c
   assert.equal(folderDigest(same), digest)
   assert.notEqual(folderDigest(write('three', { b: '1', 'a/c': '2' })), digest)
   assert.notEqual(folderDigest(write('four', { b: '2', 'a/d': '1' })), digest)
+})
+
+function nodeWith(name: string, program: string, task: string): MemberView {
+  const roles = folderDigest(write(name, { 'tasks/web/site.yml': task }))
+  const agentDigest = Buffer.from(packageDigest(program, roles)).toString('hex')
+  return { state: 'alive', agentDigest } as MemberView
+}
+
+test('nodes are upgrading if their packages differ in the program, or only in a role', () => {
+  const old = nodeWith('one', 'aa', 'old')
+  assert.equal(isUpgrading([old, nodeWith('two', 'aa', 'old')]), false)
+  assert.equal(isUpgrading([old, nodeWith('three', 'aa', 'new')]), true)
+  assert.equal(isUpgrading([old, nodeWith('four', 'bb', 'old')]), true)
 })
 
 test.run()

@@ -2,6 +2,7 @@
 import { runAgent } from '../../cluster/agent/agent.ts'
 import { joinByFile } from '../../cluster/node/join.ts'
 import { readSettings, SETTINGS_FILE } from '../../cluster/node/settings.ts'
+import { packageDigest } from '../../cluster/reconciler/input-digest.ts'
 import type { CommandContext } from '../../engine/api/context.ts'
 import { runLean } from '../../shared/sys/v8.ts'
 import { digestBeside } from '../common/installed-program.ts'
@@ -28,7 +29,7 @@ export async function agentCommand(
     log,
     signal: context.signal,
     join: (store) => joinByFile(store, settings(), log),
-    digest: Buffer.from(digestBeside(program) ?? programDigest(program) ?? '', 'hex'),
+    digest: packageDigest(digestBeside(program) ?? programDigest(program) ?? ''),
   })
   return end === 'left' ? LEFT_EXIT_CODE : 0
 }

@@ -22,7 +22,7 @@ import {
   type Work,
 } from '../reconciler/assignment.ts'
 import { Counters } from '../reconciler/counters.ts'
-import { folderDigest } from '../reconciler/input-digest.ts'
+import { builtInDigest } from '../reconciler/input-digest.ts'
 import { machineStamp } from '../reconciler/receipts/machine-stamp.ts'
 import { StoredReceipts } from '../reconciler/receipts/stored-receipts.ts'
 import * as inputs from '../rollout/inputs.ts'
@@ -33,7 +33,6 @@ import { type Stamp, stampOf } from '../rollout/recheck.ts'
 import { Removals, removeByUnit } from '../rollout/removal.ts'
 import { roundInputs } from '../rollout/round-inputs.ts'
 import * as summary from '../rollout/summary.ts'
-import { SHARED_FOLDER } from '../services/builtin-roles.ts'
 import type { MeshInputs } from '../services/mesh/mesh.ts'
 import { Sleep } from '../sleep/sleep.ts'
 import { ClusterView } from './cluster-view.ts'
@@ -60,7 +59,6 @@ export class Services {
   readonly #controllers: Controllers
   readonly #removals: Removals
   readonly #inputs: RoleInputs
-  #program: string | undefined
   #togetherMs = MIN_DEBOUNCE_MS
   #cancel: (() => void) | undefined
   #cancelChoices: () => void = () => undefined
@@ -204,8 +202,7 @@ export class Services {
   /** The roles that this node can run, each with its version and its shared data. */
   works(): RoleWork[] {
     return this.#port.works().map((work) => {
-      this.#program ??= folderDigest(SHARED_FOLDER)
-      const version = inputs.cachedVersionOf(work, this.#port.desired(), this.#program)
+      const version = inputs.cachedVersionOf(work, this.#port.desired(), builtInDigest())
       const data = work.service?.leader && inputs.sharedData(work, this.cluster.placement)
       return { ...work, version, ...(data === undefined ? {} : { data }) }
     })
@@ -218,7 +215,7 @@ export class Services {
   }
 
   local(role: RoleWork): Work {
-    return { ...this.work.of(role), program: this.#program ?? '' }
+    return { ...this.work.of(role), program: builtInDigest() }
   }
 
   preview(desired: Desired, works: readonly RoleWork[], able: Capabilities): Preview {
@@ -315,7 +312,7 @@ export class Services {
     this.progress.watch(works)
     this.#inputs.look(works)
     this.#leaders.look(works)
-    this.#controllers.update(works, this.#program ?? '')
+    this.#controllers.update(works, builtInDigest())
     this.#removals.look(this.progress.roles())
     this.publisher.publish(works)
     this.sleep.look()

@@ -5,7 +5,7 @@ import type { LocalFields } from '../gossip/state/types.ts'
 import { deriveKey } from '../identity/derive.ts'
 import { isHostname } from '../protocol/encoding/text.ts'
 
-/** `digest`: SHA-256 of the program. */
+/** `digest`: SHA-256 of the program and the built-in roles. */
 export function localFieldsOf(
   seed: Uint8Array,
   roles: readonly string[],

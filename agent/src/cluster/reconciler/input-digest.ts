@@ -7,6 +7,7 @@ import { digestOf } from '../../engine/journal/journal.ts'
 import { fileKind, listFolder, readFile } from '../../shared/sys/files.ts'
 import { toExact } from '../../shared/value/lossless-json.ts'
 import type { Value } from '../../shared/value/value.ts'
+import { SHARED_FOLDER } from '../services/builtin-roles.ts'
 import type { ApplyEvent } from './reports/member-report.ts'
 
 const THIS_NODE = 'this_node'
@@ -89,6 +90,18 @@ export function dataWords(data: Readonly<Record<string, unknown>> = {}): string[
 export function folderDigest(folder: string): string {
   return digestOf(filesIn(folder, '').join('\n'))
 }
+
+let builtIn: string | undefined
+
+/** That of the package's roles and playbooks, when this process first asked. */
+export const builtInDigest = (): string => (builtIn ??= folderDigest(SHARED_FOLDER))
+
+/**
+ * What a node publishes of its package. Nodes with other roles refuse each other's rounds, so
+ * `isUpgrading` must hold for them even if their programs are the same.
+ */
+export const packageDigest = (program: string, roles = builtInDigest()): Uint8Array =>
+  Buffer.from(digestOf(`${program} ${roles}`), 'hex')
 
 function filesIn(folder: string, below: string): string[] {
   return listFolder(join(folder, below))

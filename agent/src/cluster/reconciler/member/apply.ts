@@ -13,12 +13,12 @@ import { askOnce, membersReader } from '../../client/control-client.ts'
 import { nodeIn, peersOf } from '../../client/gate-client.ts'
 import { utcText } from '../../identity/dates.ts'
 import type { NodeId } from '../../protocol/encoding/node-id.ts'
-import { MESH, SHARED_FOLDER } from '../../services/builtin-roles.ts'
+import { MESH } from '../../services/builtin-roles.ts'
 import type { RoleSpec, Work } from '../assignment.ts'
 import {
+  builtInDigest,
   dataWords,
   differs,
-  folderDigest,
   inputDigestOf,
   localInputDigestOf,
 } from '../input-digest.ts'
@@ -213,8 +213,6 @@ export interface View {
   readonly ownBasis: string
 }
 
-let packageDigest: string | undefined
-
 /**
  * Asks the local agent for the role's work and the members, and computes their digests. A
  * coordinator passes in `secret`, because its own node lacks it unless it runs the role.
@@ -243,7 +241,7 @@ export async function viewOf(
     context.secrets.add(value)
   }
   const inventory = await loadInventory([LIVE], undefined, membersReader(flags, context))
-  const bundle = work.bundle ?? (packageDigest ??= folderDigest(SHARED_FOLDER))
+  const bundle = work.bundle ?? builtInDigest()
   const inputs = { bundle, vars: [...extraVarsOfWork(work), ...dataWords(work.data)], inventory }
   const basis = inputDigestOf(inputs)
   const host = inventory.groups.get('this_node')?.hosts[0] ?? ''
