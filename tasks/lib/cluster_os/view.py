@@ -82,6 +82,8 @@ class View:
     hooks: dict[str, dict[str, str]] = field(default_factory=dict)
     # With `users: true`. None until the role's present version is applied, after the agent's start.
     users: list[Values] | None = None
+    # Only for the service that runs jobs: the uids that the configuration records as removed.
+    removed_uids: list[int] = field(default_factory=list)
     # The settings under `follows`, unless the playbook gets them. None as for `users`.
     followed: Values | None = None
     # Changes after each run of the role's playbook on this node.

@@ -22,6 +22,7 @@ from . import (
     leftovers,
     pod_cores,
     private_tmp,
+    removed_users,
     slurm,
     watch,
 )
@@ -145,6 +146,7 @@ class Slurm(Controller):
             self.polled_at, self.followed = now, view.followed
             with suppress(Failure, OSError):
                 nodes, jobs = slurm.read_nodes(), watch.read_jobs()
+                uncancelled = removed_users.cancel_jobs(view, jobs)
                 reporting = [view.nodes.get(each) for each in view.published["slurm"]]
                 marks = watch.marks_of(nodes, {n.name for n in reporting if n and n.is_up})
                 if marks != self.marks:
@@ -155,7 +157,7 @@ class Slurm(Controller):
                 # The timetable leaves nodes idle on purpose.
                 free = [node for node in nodes if node.name not in self.rooms.booked]
                 self.queue_warnings = self.queue.warnings(free, jobs, closed, now)
-                self.queue_warnings += self.rooms.warnings() + watch.slow_commits()
+                self.queue_warnings += self.rooms.warnings() + watch.slow_commits() + uncancelled
 
     def stamp(self, view: View) -> object:
         """Changes with what the check of this node reads. It starts no program."""

@@ -35,6 +35,7 @@ class Job:
     # As squeue abbreviates it: PD, R, CG.
     state: str
     reason: str
+    uid: int = 0
 
 
 def digest(value: object) -> str:
@@ -58,8 +59,9 @@ def listed(ids: list[str]) -> str:
 
 
 def read_jobs() -> list[Job]:
-    lines = slurm.ask("squeue", "-ah", "-o", "%A %t %r").splitlines()
-    return [Job(*words) for line in lines if len(words := line.split(" ", 2)) == 3]
+    lines = slurm.ask("squeue", "-ah", "-o", "%A %U %t %r").splitlines()
+    rows = [words for line in lines if len(words := line.split(" ", 3)) == 4]
+    return [Job(id, state, reason, int(uid)) for id, uid, state, reason in rows if uid.isdigit()]
 
 
 def read_closed_partitions() -> list[str]:

@@ -86,7 +86,7 @@ def end_logins(uid: int) -> None:
 
 
 def end_sessions(accounts: list[Account]) -> None:
-    """Of users who have expired or were removed. Their batch jobs go on."""
+    """Of users who have expired or were removed. The role slurm cancels the jobs of the latter."""
     active = {each.uid for each in accounts if each.is_active}
     for uid in set(read_json(ACTIVE) or []) - active:
         end_logins(uid)

@@ -196,4 +196,40 @@ test('a controller that follows the users gets their hashes, and later roles wai
   controllers.close()
 })
 
+test('the service that runs jobs gets the uids of removed users with no new version', async () => {
+  const [folder, changes] = [mkdtempSync(`${top}/`), new EventEmitter()]
+  const own = { seen: '' }
+  const desired = { roles: new Map(), users: [{ uid: 2001 }], removedUsers: new Map() }
+  const cluster = { self: { id: 'a' }, nodes: viewWith({}).nodes, groups: {}, desired }
+  const controllers = new Controllers({
+    clock: handClock(),
+    folders: { state: folder, run: folder },
+    units: { start: async () => undefined },
+    progress: { of: () => ({ hasSucceeded: true, state: 'ok', version: '1' }) },
+    values: {
+      take: (_: string, json: string) => void Object.assign(own, JSON.parse(json)),
+      byId: () => ({}),
+      local: () => ({}),
+    },
+    view: () => ({ ...cluster, placement: { members: [] }, secrets: { of: () => ({}) } }),
+    token: () => undefined,
+    isOn: () => true,
+    onChange: () => changes.emit('change'),
+  } as unknown as ControllersPort)
+  const service = { controller: '/slurm', secrets: {} }
+  const work = { role: 'slurm', vars: {}, service, version: '1' } as RoleWork
+  const program = PROGRAM.replace('"name"', '"seen": str(view.removed_uids), "name"')
+  startProgram(folder, program.replace('"web"', '"slurm"'))
+  const next = async (): Promise<string> => {
+    const before = own.seen
+    controllers.update([work], '1')
+    while (own.seen === before) await once(changes, 'change')
+    return own.seen
+  }
+  assert.equal(await next(), '[]')
+  cluster.desired = { ...desired, removedUsers: new Map().set(2000, 'ann').set(2001, 'back') }
+  assert.equal(await next(), '[2000]')
+  controllers.close()
+})
+
 test.run()

@@ -56,8 +56,15 @@ test('a name that returns has an empty home and no jobs, and the old keys are re
   assert.equal(await lab.as('tom', JOBS), 'second')
 })
 
-test("with the operator's word, the files are back", async () => {
+test("a removal cancels jobs, and with the operator's word the files are back", async () => {
+  await lab.as('tom', 'sbatch -o /dev/null --wrap "sleep 900" && sbatch --hold --wrap true')
+  const uid = await lab.node.read('id -u tom')
+  const ofTom = `queue=$(squeue -aho %U) && test "$(echo "$queue" | grep -cx ${uid})"`
+  await untilThere(lab.node, `${ofTom} = 2`)
+  const other = await lab.as('demo', 'sbatch --parsable --hold --wrap true')
   await lab.operator.operated('user remove tom')
+  await untilThere(lab.node, `${ofTom} = 0`)
+  assert.equal(await lab.node.read(`squeue -hj ${other} -o %t; scancel ${other}`), 'PD')
   await add(`--same-person --uid ${firstUid}`)
   for (const node of lab.nodes) assert.equal(await lab.as('tom', 'cat diary', node), 'mine')
 })

@@ -25,6 +25,7 @@ export interface ControllerStatus {
 /** The parts of a view that are long, and change only with the configuration. */
 export interface Lists {
   readonly users?: readonly object[]
+  readonly removed_uids?: readonly number[]
   readonly followed?: object | undefined
 }
 

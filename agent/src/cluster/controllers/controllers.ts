@@ -9,6 +9,7 @@ import { builtInSettings, viewVars } from '../role-settings/view-vars.ts'
 import { type LocalView, secretsOf, usersOf } from '../rollout/inputs.ts'
 import type { NodeProgress } from '../rollout/progress.ts'
 import type { PublishedValues } from '../rollout/values.ts'
+import { providerOf } from '../services/providers.ts'
 import type { Lists } from './channel.ts'
 import { Controller } from './controller.ts'
 import { type Observed, Servers, type ServersPort, type ServersView } from './servers.ts'
@@ -24,7 +25,19 @@ export interface ControllersPort extends Omit<ServersPort, 'file'> {
   readonly isOn: (role: string) => boolean
 }
 
-function listsOf({ service, followed }: RoleWork, cluster: LocalView): Lists {
+/** The record is a comment, so a document that was edited by hand may have such a user again. */
+function removedUids({ removedUsers, users }: Desired): number[] {
+  const present = new Set(users?.map(({ uid }) => uid))
+  return [...(removedUsers?.keys() ?? [])].filter((uid) => !present.has(uid))
+}
+
+function listsOf(work: RoleWork, cluster: LocalView): Lists {
+  const lists = declaredLists(work, cluster)
+  if (work.role !== providerOf('jobs').role) return lists
+  return { ...lists, removed_uids: removedUids(cluster.desired) }
+}
+
+function declaredLists({ service, followed }: RoleWork, cluster: LocalView): Lists {
   if (service?.hasUsers !== true) return { followed }
   if (service.followsUsers) return { followed, users: usersOf(cluster) }
   const users = usersOf(cluster).map((user) => {

@@ -9,7 +9,7 @@ interface Duties {
   readonly updates: object
   /** It keeps earlier versions of the homes, and this command takes the purged ones out. */
   readonly versions: { readonly command: string }
-  /** It runs the jobs that `setup` suggests. */
+  /** It runs the jobs that `setup` suggests, and cancels those of removed users. */
   readonly jobs: object
   /** It keeps a desktop from suspending its machine. */
   readonly awake: object
