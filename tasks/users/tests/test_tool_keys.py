@@ -21,3 +21,12 @@ def test_each_home_gets_its_own_private_keys_once(tmp_path):
     assert all(first[name] != other[name] for name in FILES)
     assert {(tmp_path / "ada" / name).stat().st_mode & 0o777 for name in FILES} == {0o600}
     ssl.create_default_context().load_cert_chain(tmp_path / "ada" / FILES[1])
+
+
+def test_a_login_turns_rays_reports_off_unless_its_user_has_chosen():
+    def shown(**env):
+        script = f". {PROGRAM}.sh; printenv RAY_USAGE_STATS_ENABLED RAY_USAGE_STATS_REPORT_URL"
+        return subprocess.check_output(["/bin/sh", "-c", script], env=env, text=True).split()
+
+    assert shown() == ["0", "off"]
+    assert shown(RAY_USAGE_STATS_ENABLED="1", RAY_USAGE_STATS_REPORT_URL="own") == ["1", "own"]

@@ -169,6 +169,14 @@ test("a job loses the thread count of a notebook's pod, but not its user's own",
   assert.doesNotMatch(inPod('8') + prolog({ OMP_NUM_THREADS: '1' }), /OMP_NUM_THREADS/)
 })
 
+test('Ray in a job sends no report, not even that its statistics are off', async () => {
+  const prolog = await renderProlog({})
+  assert.deepEqual(prolog({}).match(/(?<=^export RAY_USAGE_STATS_).*/gm), [
+    'ENABLED=0',
+    'REPORT_URL=off',
+  ])
+})
+
 test('a job gets UTF-8 in place of no locale or of a missing one, and keeps one that its user chose', async () => {
   const prolog = await renderProlog({})
   const changes = (env: Record<string, string>) => prolog(env).match(/^\w+ L(?:ANG|C_).*/gm)
