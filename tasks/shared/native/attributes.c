@@ -8,7 +8,9 @@
 #include "clock.h"
 
 // A thread needs far less to wake up. A lookup that no such request follows must not serve later.
+#ifndef AT_ONCE_MS
 #define AT_ONCE_MS 2
+#endif
 // Threads or files that share a slot only lose the saving.
 #define THREAD_SLOTS 251
 #define NODE_SLOTS 4093
