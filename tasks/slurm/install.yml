@@ -27,13 +27,14 @@
     if grep -qs '^Name=gpu File=' /etc/slurm/node-gres.conf && pgrep -f '^slurmstepd: [[]' >/dev/null; then
       gpus=$(echo "$gpus" | sed 's/:[a-z0-9_]*//g')
     fi
-    container=false cgroups=false
+    container=false cgroups=false lacks_avx=false
+    if grep '^flags' /proc/cpuinfo | grep -qvw avx; then lacks_avx=true; fi
     if systemd-detect-virt --quiet --container; then container=true
     elif grep -qsw memory /sys/fs/cgroup/cgroup.controllers; then cgroups=true; fi
-    printf '{"hostname": "%s", "cpus": "%s", "cores": "%s", "memory_mb": "%s", "gpus": [%s], "container": %s, "cgroups": %s}' \
+    printf '{"hostname": "%s", "cpus": "%s", "cores": "%s", "memory_mb": "%s", "gpus": [%s], "container": %s, "cgroups": %s, "lacks_avx": %s}' \
       "$(hostname -s | tr -c 'A-Za-z0-9\n-' '?')" "$(nproc --all)" \
       "$(lscpu --all --parse=socket,core | grep -v '^#' | sort -u | wc -l)" \
-      "$(sh -c {{ lookup('file', '../lib/memory-mb') | quote }})" "${gpus%,}" $container $cgroups
+      "$(sh -c {{ lookup('file', '../lib/memory-mb') | quote }})" "${gpus%,}" $container $cgroups $lacks_avx
   register: slurm_probe
   check_mode: false
   changed_when: false

@@ -21,3 +21,7 @@
     mode: '0644'
   when: slurm_host.gpus | select('match', '/dev/dri/') | list | length > 0
   notify: Apply the rules for devices
+
+- name: Let MPI start on a CPU without AVX
+  script: {cmd: no-omni-path /usr/local/lib/libpsm2.so.2, creates: /usr/local/lib/libpsm2.so.2}
+  when: slurm_host.lacks_avx

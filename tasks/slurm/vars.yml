@@ -29,7 +29,7 @@ slurm_sleeps: "{{ slurm_is_cluster and role_settings.slurm_sleep_after | int > 0
 
 slurm_packages: >-
   {{ ['munge', 'slurmctld', 'slurmd', 'slurm-client', 'openmpi-bin', 'python3-mpi4py']
-     + (['gcc', 'libc6-dev'] if slurm_is_cluster else [])
+     + (['gcc', 'libc6-dev'] if slurm_is_cluster or slurm_host.lacks_avx else [])
      + (['chrony'] if role_settings.slurm_chrony else [])
      + (['ethtool'] if slurm_sleeps and not slurm_host.container else [])
      + (['libpam-slurm-adopt'] if slurm_adopts_logins else []) }}

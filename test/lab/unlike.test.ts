@@ -62,6 +62,13 @@ test('status says what the older machine cannot run, and it lacks those features
   assert.match(await first.read('cluster-os member node3'), /x86_64, level 2/)
 })
 
+test("MPI runs on the older machine without Omni-Path's library, which needs AVX", async () => {
+  const code = 'from mpi4py import MPI; print(open("/proc/self/maps").read())'
+  const maps = (node: string) => asUser(`srun -w ${node} python3 -c ${quoteWord(code)}`)
+  assert.match(await maps('node3'), /\/usr\/local\/lib\/libpsm2/)
+  assert.doesNotMatch(await maps('node1'), /\/usr\/local\/lib\/libpsm2/)
+})
+
 test('a small job goes to the node with 2 GB, and a large one elsewhere', async () => {
   assert.equal(await asUser(`srun ${WHERE}`), 'node3')
   assert.match(await asUser(`srun --mem=3G ${WHERE}`), /^node[12]$/)

@@ -20,6 +20,7 @@ const HOST = {
   gpus: [],
   container: false,
   cgroups: true,
+  lacks_avx: false,
 }
 const TEMPLATES = [
   'slurm.conf.j2',
