@@ -134,7 +134,7 @@ test("the first user runs a notebook's cell from a browser", () => runFirstCell(
 
 test("pods are promised only memory that the live PC has, and a notebook's /tmp is part of it", async () => {
   const script = `echo promised $(($(cat /sys/fs/cgroup/kubepods.slice/memory.max) >> 20))
-    echo usable $(/usr/share/cluster-os/tasks/lib/memory-mb)
+    echo usable $(sh /usr/share/cluster-os/tasks/lib/memory-mb)
     sudo kubectl -n jupyter exec jupyter-ada -- df --block-size MB /tmp`
   const shown = await laptop.run(laptop.ssh(first, script))
   const [, promised, usable] = /promised (\d+)\nusable (\d+)/.exec(shown) ?? assert.fail(shown)

@@ -78,7 +78,12 @@ test('an overloaded node puts its check off until it has time, for up to four ho
 
 test('an overloaded node does not play again for a service that is still starting', async () => {
   const clock = handClock()
-  receipt = new Receipt('web', clock, () => undefined, () => clock.now() < 3_600_000)
+  receipt = new Receipt(
+    'web',
+    clock,
+    () => undefined,
+    () => clock.now() < 3_600_000,
+  )
   play([])
   const holds = { isLeaderlessAfterBoot: false, isLeaderStarting: false, areManyDown: false }
   receipt.report(INPUTS, { ...holds, isWaiting: false, isReady: false })
