@@ -33,9 +33,9 @@ const SLOW_RATE = 0.2
 let slowSinceMs: number | undefined
 
 /**
- * Without KVM, two cores emulate a PC that is 30 times slower than they are, and cannot keep up with
- * the timers of all services. With a clock at a fifth of the speed it is 6 times slower, as a very
- * old PC. All such machines have the same time. Linux needs `no_timer_check`.
+ * Without KVM, two cores emulate a PC that is about 30 times slower than they are, and cannot keep
+ * up with the timers of all services. With a clock at a fifth of the speed it is 6 times slower, as
+ * a very old PC. All such machines have the same time. Linux needs `no_timer_check`.
  */
 export function slowClock(): NodeJS.ProcessEnv {
   if (accelerator() !== 'tcg') return {}

@@ -48,7 +48,9 @@ export class Solo {
   static async fromStick(shop: Workshop, firmware: Firmware, stick: string): Promise<Solo> {
     await $`truncate --size ${DISK_BYTES} ${shop.at('disk')}`
     const devices = [device.stick(stick), device.nvme(shop.at('disk'))]
-    const installer = new Machine(`solo-${firmware}`, shop.folder, firmware, devices, 'solo')
+    const installer = new Machine(`solo-${firmware}`, shop.folder, firmware, devices, {
+      board: 'solo',
+    })
     const said = await installer.expect(/type reboot, to restart\./)
     assert.match(said, /Cluster-OS is installed/)
     assert.doesNotMatch(said, /No UEFI boot entry/)
@@ -95,7 +97,7 @@ export class Solo {
         ['-action', 'reboot=reset', '-smp', '2'],
         ...devices,
       ],
-      'solo',
+      { board: 'solo' },
     )
   }
 

@@ -27,6 +27,7 @@ const put = (name: string, text: string): void =>
   writeFileSync(join(root, name), text, { mode: 0o700 })
 const env = () => ({ PATH: `${root}:${process.env['PATH']}` })
 const keep = () => execFileSync(join(root, 'watch'), ['keep', join(root, WATCHED)], { env: env() })
+const script = (text: string) => put(`${WATCHED}/script`, `#!/bin/sh\ncd ${root}; ${text}\n`)
 const timesAsked = (): number => readFileSync(join(root, 'asked'), 'utf8').length
 
 /** The watcher blocks until `meanwhile` has run and it has its answer. */
@@ -99,7 +100,6 @@ test('a systemd that does not answer is no drift, and hides none in the files', 
 })
 
 test('a script that was late, after the play or since, is no drift', async () => {
-  const script = (text: string) => put(`${WATCHED}/script`, `#!/bin/sh\ncd ${root}; ${text}\n`)
   for (const [afterPlay, since] of [
     ['exit 124', 'echo port'],
     ['echo port', 'exit 124'],
