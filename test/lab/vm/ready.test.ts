@@ -95,11 +95,21 @@ async function found(machine: Machine, isLive: boolean): Promise<void> {
   first = address
 }
 
-async function untilBothAreUp(): Promise<void> {
-  const status = laptop.ssh(first, 'sudo cluster-os status --wait && sudo cluster-os status')
-  await until('two nodes are up', async () =>
-    /2 of 2 nodes up/.test((await laptop.try(status)).output),
+async function untilShown(address: string, script: string, wanted: RegExp): Promise<string> {
+  let output = ''
+  await until(
+    `${address} shows ${wanted}`,
+    async () => wanted.test((output = (await laptop.try(laptop.ssh(address, script))).output)),
+    () => Promise.resolve(output),
   )
+  return output
+}
+
+/** The first user logs in on the second PC too. */
+async function untilBothAreUp(): Promise<void> {
+  const status = await untilShown(first, 'sudo cluster-os status', /2 of 2 nodes up[^]*users: ok/)
+  const second = status.match(/(?<=alive +)[\d.]+/g)?.find((address) => address !== first)
+  await untilShown(second ?? assert.fail(status), 'id', /uid=\d+\(ada\)/)
 }
 
 async function join(machine: Machine): Promise<void> {
@@ -146,7 +156,7 @@ test('a second PC joins from the same stick', async () => join(await startLive('
 
 test('two PCs are installed on blank disks', async () => {
   await stopMachines()
-  for (const name of ['disk-1', 'disk-2']) await install(name)
+  await Promise.all(['disk-1', 'disk-2'].map(install))
 })
 
 test('they start a cluster, and are the same one after a restart', async () => {
@@ -162,6 +172,7 @@ test('they start a cluster, and are the same one after a restart', async () => {
     assert.doesNotMatch(await machine.expect(/login:/), /Layout of the keyboard/)
   }
   await untilBothAreUp()
+  await untilShown(first, 'srun --immediate=60 --nodes 2 echo ran | xargs', /ran ran/)
 })
 
 test.run()
