@@ -115,6 +115,22 @@ test('a controller that has died is not ready at once, and has failed after 90 s
   await controller.close()
 })
 
+test('a controller that connects late is starting, unless it has left again without an answer', async () => {
+  const { folder, clock, controller, until } = agent()
+  await clock.pass(90_000)
+  assert.equal(controller.readiness.isOverdue, true)
+  const first = connect(join(folder, 'web.sock'))
+  await once(first, 'data')
+  assert.deepEqual(controller.readiness, { isReady: false, message: 'starting' })
+  first.destroy()
+  await until(() => controller.readiness.isOverdue)
+  const second = connect(join(folder, 'web.sock'))
+  await once(second, 'data')
+  assert.equal(controller.readiness.isOverdue, true)
+  second.destroy()
+  await controller.close()
+})
+
 test('a line that is not a status fails the role, and publishes nothing', async () => {
   const { folder, seen, controller, until } = agent()
   const client = connect(join(folder, 'web.sock')).resume()

@@ -40,8 +40,6 @@ export interface ChannelPort {
 export class Channel {
   /** Undefined until a connected controller has answered. */
   status: ControllerStatus | undefined
-  /** No status has arrived for too long, and the controller is not connected or keeps exiting. */
-  isDead = false
   readonly #port: ChannelPort
   readonly #server: Promise<UnixServer | undefined>
   /** Each client, with the last view that it was sent. */
@@ -49,7 +47,10 @@ export class Channel {
   #controller: Duplex | undefined
   #view = ''
   #parts: readonly [json: string, Lists | undefined] | undefined
+  /** No status has arrived for too long. */
   #isLate = false
+  /** The last client has left since then. */
+  #keepsExiting = false
   #cancel: () => void = () => undefined
 
   constructor(port: ChannelPort) {
@@ -59,6 +60,11 @@ export class Channel {
       return undefined
     })
     this.#awaitStatus()
+  }
+
+  /** A controller that connects late, as on a slow PC, is alive while it works on its first answer. */
+  get isDead(): boolean {
+    return this.#isLate && (this.#keepsExiting || this.#clients.size === 0)
   }
 
   /** `lists` are compared by identity. */
@@ -92,6 +98,7 @@ export class Channel {
     this.#clients.set(client, '')
     client.on('drain', () => this.#flush(client))
     this.#flush(client)
+    if (this.#isLate) this.#port.onChange()
     try {
       for await (const line of linesOf(client, MAX_STATUS_CHARS)) this.#receive(client, line)
     } catch {
@@ -100,7 +107,8 @@ export class Channel {
     client.destroy()
     this.#clients.delete(client)
     if (this.#controller === client) this.#awaitStatus()
-    if (this.status === undefined) this.#checkAlive()
+    this.#keepsExiting ||= this.#isLate && this.#clients.size === 0
+    if (this.status === undefined) this.#port.onChange()
   }
 
   #receive(client: Duplex, line: string): void {
@@ -109,7 +117,7 @@ export class Channel {
     const state = version === CONTRACT_VERSION ? STATES.find((each) => each === word) : undefined
     this.#cancel()
     this.#controller = client
-    this.isDead = false
+    this.#isLate = false
     if (state === undefined || typeof revision !== 'number' || typeof message !== 'string') {
       const invalid = `the controller's answer is not a status of version ${CONTRACT_VERSION}`
       this.status = { revision: Number.POSITIVE_INFINITY, state: 'failed', message: invalid }
@@ -128,15 +136,10 @@ export class Channel {
   #awaitStatus(): void {
     this.status = undefined
     this.#controller = undefined
-    this.#isLate = false
+    this.#keepsExiting = false
     this.#cancel = this.#port.clock.after(OVERDUE_MS, () => {
       this.#isLate = true
-      this.#checkAlive()
+      this.#port.onChange()
     })
-  }
-
-  #checkAlive(): void {
-    this.isDead ||= this.#isLate && this.#clients.size === 0
-    this.#port.onChange()
   }
 }
