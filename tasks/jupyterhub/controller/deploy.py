@@ -33,6 +33,12 @@ def restart_digest(secret: dict[str, str]) -> str:
     return hashlib.sha256(fixed.encode()).hexdigest()[:16]
 
 
+def admit(users: dict[str, int]) -> None:
+    """Lets the hub start pods as these users. It is all that a new user needs of Kubernetes."""
+    uids = sorted(uid for uid in users.values() if uid >= 1000)
+    apply((HERE / "policy.yaml.in").read_text().replace("@UIDS@", str(uids)))
+
+
 def deploy(settings: dict[str, Any], prefix: str, by_acme: str) -> dict[str, Any]:
     """Returns the summary of the certificate."""
     apply(json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "jupyter"}}))
@@ -46,7 +52,7 @@ def deploy(settings: dict[str, Any], prefix: str, by_acme: str) -> dict[str, Any
     names = sorted(names_of(settings))
     values["NAMES"] = " ".join([*names, *settings["node_names"], *settings["addresses"]])
     values["PLAIN"] = " ".join(name for name in names if "*" not in name and not is_address(name))
-    values["UIDS"] = sorted(uid for uid in settings["users"].values() if uid >= 1000)
+    admit(settings["users"])
     apply(
         re.sub(r"@([A-Z]+)@", lambda name: str(values[name[1]]), (HERE / "hub.yaml.in").read_text())
     )

@@ -13,7 +13,7 @@ from cluster_os.view import Values, View
 from .accounts import ACCOUNTS, SETTINGS, read_settings, write_accounts
 from .acme import Renewal
 from .authority import DAY_S
-from .deploy import PROGRAM, deploy, is_upgrading
+from .deploy import PROGRAM, admit, deploy, is_upgrading
 from .gate_pool import capacities_by_group, write_shares
 from .health import is_answering, is_serving, protection
 from .links import for_pages, urls_of
@@ -35,6 +35,7 @@ class Hub(Controller):
     interval_s = 30
     max_retry_s = 5
     inputs: object = None
+    admitted: object = None
     changed_at = 0.0
     deployed_at = 0.0
     is_rolling = False
@@ -52,8 +53,8 @@ class Hub(Controller):
             if view.published.get("kubernetes", {}).get(view.me.id, {}).get("node_roles"):
                 raise Waiting("the hub is being installed")
             return
-        if (users := current_users()) is not None:
-            write_accounts(users, settings["homes"])
+        if (accounts := current_users()) is not None:
+            write_accounts(accounts, settings["homes"])
         write_shares(view)
         check_settings(settings)
         live = {key: value for key, value in settings["hub"].items() if key in LIVE}
@@ -72,7 +73,8 @@ class Hub(Controller):
             oidc.update(site_network())
         set_open_ports("jupyterhub", [int(settings["port"])])
         self.ports.apply(wanted_ports(settings), view.revision)
-        now, inputs = time.monotonic(), (settings, prefix, kubernetes, self.renewal.successes)
+        now, users = time.monotonic(), settings["users"]
+        inputs = settings | {"users": None}, prefix, kubernetes, self.renewal.successes
         if inputs != self.inputs:
             self.inputs, self.changed_at, self.deployed_at = inputs, now, 0
         # Daily by the wall clock, to renew the certificate in time.
@@ -82,6 +84,10 @@ class Hub(Controller):
         elif is_due and not is_upgrading(view):
             self.certificate = deploy(settings, prefix, self.renewal.load(settings))
             self.changed_at, self.deployed_at, self.is_rolling = now, time.time(), True
+            self.admitted = users
+        elif not is_due and users != self.admitted:
+            admit(users)
+            self.admitted = users
         answers = is_answering(settings)
         self.has_answered |= answers
         if self.is_rolling and answers:

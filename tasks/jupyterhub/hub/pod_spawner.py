@@ -13,7 +13,7 @@ from node import ErrorPage
 from placement import Notebook, request_of
 from pool import POOL, Start
 
-# hub.yaml.in allows these and no others. The user can read no more of them than in a job.
+# policy.yaml.in allows these and no others. The user can read no more of them than in a job.
 SYSTEM = ["/usr", "/etc", "/opt/cluster-os", "/run/cluster-os-environments"]
 # Of roles that may be off: SLURM's credentials, srun, restoring, handing in, sharing, and pip's cache.
 OPTIONAL = [
@@ -138,7 +138,7 @@ class PodSpawner(KubeSpawner):
         return await super()._start_watching_pods(replace)
 
     async def _make_create_pod_request(self, *args: Any) -> Any:
-        """The policy in hub.yaml.in may learn of a new user after the hub. False: try again."""
+        """The policy of policy.yaml.in may learn of a new user after the hub. False: try again."""
         try:
             return await super()._make_create_pod_request(*args)
         except ApiException as error:
