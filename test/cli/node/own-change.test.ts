@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { changedRoles, inEffectLine } from '../../../agent/src/cli/node/own-change.ts'
-import { awaitConverged } from '../../../agent/src/cli/node/services.ts'
+import { awaitConverged, restMsAfter } from '../../../agent/src/cli/node/services.ts'
 import type { ServiceStatus } from '../../../agent/src/cluster/rollout/summary.ts'
 import { serveUnix } from '../../../agent/src/shared/net/unix.ts'
 import { suite } from '../../harness.ts'
@@ -123,6 +123,12 @@ test('a failure is final when it has lasted as long as the caller says', async (
   const answers = [failing, failing, { config: 2, services: services({ web: 'ok' }) }]
   await printedWhile(answers, 0, {}, { failedForMs: () => 3_600_000 })
   await printedWhile(answers, 2, {}, { failedForMs: () => 0 })
+})
+
+test('a slow answer delays the next question only in a long wait', () => {
+  assert.equal(restMsAfter(300, 4000), 400)
+  assert.equal(restMsAfter(300, 600_000), 3000)
+  assert.equal(restMsAfter(5, 600_000), 200)
 })
 
 test.run()

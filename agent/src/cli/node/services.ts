@@ -20,8 +20,7 @@ export interface WaitFlags extends AskFlags {
 
 /** As for a run: 2 where a node has failed, 4 where the time is up. */
 const EXIT_CODES = { failed: 2, late: 4 }
-const POLL_MS = 500
-/** On a slow PC, the questions take at most one part in this many of the agent's time. */
+const POLL_MS = 200
 const REST_FACTOR = 10
 const MAX_POLL_MS = 5000
 /** A first failure is retried after 10 s, so it is final only when it has lasted longer. */
@@ -29,6 +28,13 @@ export const FAILED_FOR_MS = 20_000
 const NODES_SHOWN = 5
 /** Without a terminal, steps that change no role's health are printed at most this often. */
 const LOG_EVERY_MS = 15_000
+
+/**
+ * The pause between two questions. In a long wait they take a tenth of a slow agent's time, and no
+ * wait gets more than a tenth longer by it.
+ */
+export const restMsAfter = (answerMs: number, waitedMs: number): number =>
+  Math.max(POLL_MS, Math.min(REST_FACTOR * answerMs, waitedMs / REST_FACTOR, MAX_POLL_MS))
 
 /** `3/3 up to date, 2/3 ready, leader node2`. */
 export function serviceLine(service: ServiceStatus): string {
@@ -166,7 +172,7 @@ export async function awaitConverged(
     const isActive = (status.config ?? version) >= version
     const lines = services.map((service) => progressLine(service, !isPerNode))
     const nowMs = systemClock.now()
-    restMs = Math.min(Math.max(POLL_MS, REST_FACTOR * (nowMs - askedMs)), MAX_POLL_MS)
+    restMs = restMsAfter(nowMs - askedMs, nowMs - startMs)
     const healths = services.map(({ role, health }) => `${role} ${health}`).join()
     const isDue = healths !== shown.healths || nowMs - shown.atMs >= LOG_EVERY_MS
     if (isActive && (isDue || context.errorTerminal || nowMs - startMs >= limitMs)) {
