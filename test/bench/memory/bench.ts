@@ -1,13 +1,9 @@
-// `make bench SUITE=memory`: what each service needs on a node. LAB=up uses the lab of `make up`.
-// ROWS=release compares two new labs instead: one of the last release, and one of this checkout.
+// `make bench SUITE=memory`: what each service needs on a node, and two totals beside those of the
+// last release. `LAB=up PEERS=ours` uses the lab of `make up`.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ensurePackage } from '../../../lab/agents.ts'
-import { ROOT } from '../../../lab/site.ts'
-import { ServicesLab } from '../../lab/acceptance/lab.ts'
-import type { Cluster } from '../../lab/cluster.ts'
-import { startRelease } from '../../lab/release-lab.ts'
-import { LAST_RELEASE, type Release, releasedCheckout } from '../../lab/released.ts'
+import type { ServicesLab } from '../../lab/acceptance/lab.ts'
 import { writeTable } from '../report.ts'
+import { hasPeer, inLab, printRatio } from '../services-lab.ts'
 
 /** A line for each process: its proportional set size in KiB, its unit and its command. */
 const PROCESSES = `ps -ww -eo pid=,unit:80=,args= | while read -r pid rest; do
@@ -29,17 +25,14 @@ const SERVICES: Readonly<Record<string, readonly [RegExp, RegExp?]>> = {
     /^kube-(?:apiserver|controller-manager|etcd|scheduler)\./,
   ],
   '`jupyterhub`': [/^\S+-jupyterhub\./, /^- .*role\.jupyter/],
+  '`address`': [/^\S+controller-address\./, /^\S+-(?:leader-address|lan-address|name-sshd)\./],
   '`backup`': [/^\S+controller-backup\./],
   '`monitoring`': [/^\S+-(?:monitoring|exporter)\./, /^\S+-(?:prometheus|alertmanager)\./],
 }
 
 /** The agent with its guard against paging, and the controllers. */
-const OWN = /^cluster-os(?:-resident)?\.|launch(?:\.py)? \S+\/controller(?: |$)/
+const OWN = /^cluster-os(?:-resident)?\.|^\S+ +\S*python3 -I.*\bcontroller\b/
 
-const TARGETS = [
-  ['all', 'all services on every node', 0.75],
-  ['own', 'the agent and the controllers', 0.6],
-] as const
 /** Programs give back what their start has needed. */
 const SETTLE_MS = 180_000
 
@@ -50,44 +43,34 @@ function mebibytes(processes: string, pattern: RegExp | undefined): number {
   return Math.round(own.reduce((sum, line) => sum + Number(line[1]), 0) / 1024)
 }
 
-/** Gives the MiB of a pattern's processes, on the node where they take most. */
-async function sample(cluster: Cluster): Promise<(pattern?: RegExp) => number> {
+/** The MiB of a pattern's processes, on the node where they take most. */
+type Most = (pattern?: RegExp) => number
+
+async function sample({ nodes }: ServicesLab): Promise<Most> {
   await sleep(SETTLE_MS)
-  const nodes = await Promise.all(cluster.up.map((node) => node.read(PROCESSES)))
-  return (pattern) => Math.max(...nodes.map((each) => mebibytes(each, pattern)))
+  const lists = await Promise.all(nodes.map((node) => node.read(PROCESSES)))
+  return (pattern) => Math.max(...lists.map((each) => mebibytes(each, pattern)))
 }
 
-async function byService(): Promise<void> {
-  const lab = new ServicesLab()
-  await lab.start()
-  const most = await sample(lab.cluster).finally(() => lab.cluster.started.remove())
-  const rows = Object.entries(SERVICES).map(
-    ([name, [all, servers]]) => [name, most(all), most(servers)] as const,
-  )
-  const total = (column: 1 | 2): number => rows.reduce((sum, row) => sum + row[column], 0)
-  const table = [
-    '| service | MiB on every node | MiB more on its leader or server |',
-    '|---|---|---|',
-    ...[...rows, ['all', total(1), total(2)]].map((row) => `| ${row.join(' | ')} |`),
-  ]
-  console.log(table.join('\n'))
-  if (process.argv.includes('--write')) writeTable('## Memory of each service', table)
-}
+const totalOf = (most: Most, column: 0 | 1): number =>
+  Object.values(SERVICES).reduce((sum, patterns) => sum + most(patterns[column]), 0)
 
-async function totalsOf(release: Release): Promise<{ all: number; own: number }> {
-  const { cluster } = await startRelease(release)
-  const most = await sample(cluster).finally(() => cluster.started.remove())
-  return { all: Object.values(SERVICES).reduce((sum, [all]) => sum + most(all), 0), own: most(OWN) }
-}
+const tableOf = (most: Most): string[] => [
+  '| service | MiB on every node | MiB more on its leader or server |',
+  '|---|---|---|',
+  ...Object.entries(SERVICES).map(
+    ([name, [all, own]]) => `| ${name} | ${most(all)} | ${most(own)} |`,
+  ),
+  `| all | ${totalOf(most, 0)} | ${totalOf(most, 1)} |`,
+  `| of that, the agent and the controllers | ${most(OWN)} | |`,
+]
 
-async function besideRelease(): Promise<void> {
-  const before = await totalsOf(await releasedCheckout(LAST_RELEASE))
-  const now = await totalsOf({ folder: ROOT, deb: await ensurePackage() })
-  for (const [key, title, target] of TARGETS) {
-    const ratio = now[key] / before[key]
-    const result = `at most ${target}: ${ratio <= target ? 'met' : 'missed'}`
-    console.log(`${title}: ${now[key]} MiB against ${before[key]}, ${ratio.toFixed(2)}; ${result}`)
-  }
+const ours = await inLab('ours', sample)
+console.log(tableOf(ours).join('\n'))
+if (process.argv.includes('--write')) writeTable('## Memory of each service', tableOf(ours))
+if (hasPeer) {
+  const release = await inLab('release', sample)
+  console.log(tableOf(release).join('\n'))
+  printRatio('MiB of all services on every node', totalOf(ours, 0), totalOf(release, 0), 0.75)
+  printRatio('MiB of the agent and the controllers', ours(OWN), release(OWN), 0.6)
 }
-
-await (process.argv[3] === 'release' ? besideRelease() : byService())

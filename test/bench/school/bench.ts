@@ -5,12 +5,11 @@ import { ServicesLab } from '../../lab/acceptance/lab.ts'
 import { converge } from '../../lab/kubernetes.ts'
 import { addTeacher, fillJobs, importStudents, installFill, loginsOf } from '../../lab/term/data.ts'
 import { failOver, JOBS_EACH, visit } from '../../lab/term/measures.ts'
+import { untilThere } from '../../lab/wait.ts'
 import { type Pair, type Row, runRows } from '../ratios.ts'
 import { failover } from '../slurm/failover.ts'
 
 const USERS = 1000
-/** By then the hub has forgotten each user's use, and its list of backups. */
-const UNCACHED_MS = 301_000
 const lab = new ServicesLab()
 let slurmS: number | undefined
 
@@ -21,6 +20,13 @@ async function death(): Promise<Pair> {
   return [await failOver(lab), slurmS]
 }
 
+/** The hub would keep each user's use, and its list of backups, for five minutes. */
+async function restartHub(): Promise<void> {
+  await lab.node.read('kubectl -n jupyter delete pod -l app=hub')
+  await untilThere(lab.node, `curl -fsk ${lab.hubUrl}/hub/login || ! sleep 1`)
+  await visit(lab, 'demo', '>run-')
+}
+
 const page = (id: string, title: string, text: string, path: string): Row => ({
   id,
   title,
@@ -28,7 +34,8 @@ const page = (id: string, title: string, text: string, path: string): Row => ({
   unit: 's',
   target: 1.5,
   measure: async () => {
-    const [, ours] = await visit(lab, 'teacher', text, path, UNCACHED_MS)
+    await restartHub()
+    const [, ours] = await visit(lab, 'teacher', text, path)
     return [ours, (await visit(lab, 'demo', '>run-'))[1]]
   },
 })

@@ -39,7 +39,6 @@ export async function visit(
   username: string,
   text?: string,
   path = '/hub/cluster',
-  idleMs = CACHED_MS,
 ): Promise<[number, number]> {
   const hub = await request.newContext({
     baseURL: lab.hubUrl,
@@ -55,7 +54,7 @@ export async function visit(
       assert.match((await hub.post('/hub/login?next=/hub/home', { form })).url(), /\d\/hub\/home$/)
     })
     if (text === undefined) return [login, 0]
-    await sleep(idleMs)
+    await sleep(CACHED_MS)
     const page = () => read(path)
     const isShown = async () => (await page()).includes(text)
     return [login, await seconds(() => until(`the page has ${text}`, isShown, page))]
@@ -145,18 +144,6 @@ export const MEASURES: readonly Measure[] = [
     runs: 3,
     command: HUB,
     run: async (lab) => (await visit(lab, 'demo', '>run-'))[1],
-  },
-  {
-    title: "an admin's Cluster page, with 30 days of use",
-    runs: 1,
-    command: HUB,
-    run: async (lab, users) => (await visit(lab, 'teacher', `<td>student.${users - 2}</td>`))[1],
-  },
-  {
-    title: "a teacher's Class page, with all users in the course",
-    runs: 3,
-    command: HUB,
-    run: async (lab) => (await visit(lab, 'teacher', 'nothing', '/hub/class/class'))[1],
   },
   {
     title: 'a backup of unchanged files',
