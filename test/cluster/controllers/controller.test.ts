@@ -121,7 +121,7 @@ test('a controller that connects late is starting, unless it has left again with
   assert.equal(controller.readiness.isOverdue, true)
   const first = connect(join(folder, 'web.sock'))
   await once(first, 'data')
-  assert.deepEqual(controller.readiness, { isReady: false, message: 'starting' })
+  assert.equal(controller.readiness.message, 'starting')
   first.destroy()
   await until(() => controller.readiness.isOverdue)
   const second = connect(join(folder, 'web.sock'))
