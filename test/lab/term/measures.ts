@@ -146,6 +146,18 @@ export const MEASURES: readonly Measure[] = [
     run: async (lab) => (await visit(lab, 'demo', '>run-'))[1],
   },
   {
+    title: "an admin's Cluster page, with 30 days of use",
+    runs: 1,
+    command: HUB,
+    run: async (lab, users) => (await visit(lab, 'teacher', `<td>student.${users - 2}</td>`))[1],
+  },
+  {
+    title: "a teacher's Class page, with all users in the course",
+    runs: 3,
+    command: HUB,
+    run: async (lab) => (await visit(lab, 'teacher', 'nothing', '/hub/class/class'))[1],
+  },
+  {
     title: 'a backup of unchanged files',
     runs: 1,
     command: /^restic /,
