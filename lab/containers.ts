@@ -14,7 +14,8 @@ import {
   removeRunFolders,
 } from './site.ts'
 
-const START_LIMIT_SECONDS = 90
+/** A node that starts all its services beside two others can take minutes. */
+const START_LIMIT_SECONDS = 600
 
 export interface Container {
   readonly name: string

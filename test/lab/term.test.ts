@@ -17,6 +17,7 @@ import {
   installFill,
   LIMIT_MS,
   loginsOf,
+  untilStandbysFollow,
 } from './term/data.ts'
 import { FILES_EACH, JOBS_EACH, MEASURES, type Measure } from './term/measures.ts'
 
@@ -70,6 +71,7 @@ function fillTests(before: number, users: number): void {
   })
 
   test(`${users} users: the data is backed up, and all services are ready`, async () => {
+    await untilStandbysFollow(lab, await lab.cluster.leaderOf('accounting'))
     assert.match(await lab.node.read('cluster-os backup now'), /^backed up/m)
     await converge(lab.node)
   })
