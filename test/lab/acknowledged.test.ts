@@ -58,6 +58,22 @@ test('the library finds its way into slurmctld, also after a reconfiguration', a
   assert.equal(await leader.read('cat /run/slurmctld/commits'), 'fast')
 })
 
+test('a machine that has died while connecting does not hold up a reconfiguration', async () => {
+  const [first] = others
+  const invocation = () => leader.read('systemctl show -P InvocationID slurmctld')
+  const before = await invocation()
+  const address = "$(scontrol show config | sed -n 's/^SlurmctldHost.*(\\(.*\\))/\\1/p')"
+  const connect = 'import socket, sys; socket.create_connection((sys.argv[1], 6817), 9, ("", 64999))'
+  const cut = `add table inet cut; add chain inet cut out { type filter hook output priority -10; };
+    add rule inet cut out tcp sport 64999 tcp flags & (fin | rst) != 0 drop`
+  await first.read(`nft '${cut}'; python3 -c '${connect}' ${address}`)
+  await first.read('nft add rule inet cut out tcp sport 64999 drop')
+  await leader.read('scontrol reconfigure')
+  await heal()
+  await asDemo(leader, 'srun -N3 true')
+  assert.equal(await invocation(), before)
+})
+
 test('a submission, a cancellation and a hold outlast a crash of slurmctld', async () => {
   await (await changeQueue(leader, 'systemctl kill --signal KILL slurmctld'))(leader)
 })

@@ -2,6 +2,8 @@
 // acknowledges a change, or starts or ends a job. The numbers are those of SLURM's msg_type.h.
 #include <dlfcn.h>
 #include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -71,6 +73,15 @@ static bool starts_or_ends_job(int message) {
   return false;
 }
 
+// slurmctld 24.11.5 waits without a limit for a request that has not arrived, and answers nobody
+// meanwhile if it stops or reconfigures. This ends the connection of a dead machine after 15 s.
+static void keep_alive(int fd) {
+  setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, sizeof(int));
+  setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &(int){3}, sizeof(int));
+  setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &(int){3}, sizeof(int));
+  setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &(int){4}, sizeof(int));
+}
+
 static int opened(int fd, int kind) {
   int saved = errno, domain = 0;
   // The unit's other programs and slurmctld's children load the library too.
@@ -80,6 +91,7 @@ static int opened(int fd, int kind) {
   if (domain != AF_INET && domain != AF_INET6) return fd;
   if (fd < MAX_FD) {
     connections[fd] = (struct connection){.kind = kind};
+    if (kind == INCOMING) keep_alive(fd);
     return fd;
   }
   if (kind == INCOMING) close(fd);
