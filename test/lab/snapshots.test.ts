@@ -27,7 +27,8 @@ const stop = () => node.sh('systemctl stop guard')
 async function lead(restore = ''): Promise<void> {
   const settings = `UNITS=app STATE=${STATE} RUN=/run SPOOL=/spool MAKER=aaaaaaaaaaaa`
   await node.read(`rm -f /spool/taken; echo 999999999 >/run/deadline
-    systemd-run -qG -u guard -p KillMode=mixed env ${settings} RESTORE=${restore} perl /root/leader`)
+    systemd-run -qG -u guard -p KillMode=mixed -p RuntimeDirectory=guard \\
+      env ${settings} RESTORE=${restore} perl /root/leader`)
   await until('test -e /spool/taken')
 }
 
@@ -84,6 +85,29 @@ test('a full disk is reported, and snapshots go on when there is room', async ()
   await until('grep -Eqs "No space left|Wrote only" /run/unsaved')
   await node.read(`rm -f /spool/taken ${STATE}/ballast`)
   await until('test -e /spool/taken && ! test -e /run/unsaved')
+})
+
+test('a small change of a committed file is appended, and any other makes a new base', async () => {
+  await node.read(`rm ${STATE}/*; head -c 1M /dev/urandom >${STATE}/large; touch ${STATE}/{small,other}`)
+  await lead()
+  const ask = 'IO::Socket::UNIX->new("/run/guard/commit")->print("large small\\n")'
+  await node.read(`perl -MIO::Socket::UNIX -e '${ask}'`)
+  await until('test -e /spool/committed-v1')
+  const base = () => node.read('sha256sum /spool/base')
+  const isNewer = `test $(stat -c %Y /spool/base) -gt $(stat -c %Z ${STATE}/other)`
+  const change = async (name: string, text: string): Promise<void> => {
+    await node.read(`echo ${text} >${STATE}/${name}`)
+    await until(`tar --ignore-zeros -xzOf /spool/taken ${STATE.slice(1)}/${name} | grep ${text}`)
+  }
+  await until(`${isNewer} || { date +%N >${STATE}/small; sleep 1; false; }`)
+  const before = await base()
+  await change('small', 'first')
+  await change('small', 'second')
+  assert.equal(await base(), before)
+  await change('other', 'third')
+  assert.notEqual(await base(), before)
+  await node.read(`rm ${STATE}/other`)
+  await until('! tar --ignore-zeros -tzf /spool/taken | grep other')
 })
 
 test.run()

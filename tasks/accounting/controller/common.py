@@ -14,6 +14,8 @@ OWN_TOKEN = DATABASE / "cluster-os-token"
 DUMP = STATE / "dump/slurm-v1.sql.gz"
 # Written by ../commit: the jobs and steps that have changed since the dump began.
 RECENT = DUMP.with_name("recent-v1.sql")
+# A line with the identity of a dump, and then the parts that replace all of it but the history.
+ACCOUNTS = DUMP.with_name("accounts-v1")
 # Has the reason while dumps fail.
 DUMP_FAILURE = RUN / "dump-failure"
 # Has the reason while this node cannot keep its database near the leader's.

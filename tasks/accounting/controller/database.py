@@ -62,6 +62,7 @@ def load() -> None:
         changes.track(has_changes=True)
     else:
         if DUMP.exists():
+            dumps.merge_accounts()
             make_equal(DUMP)
             changes.track(has_changes=False)
             execute([RECENT.read_bytes() if RECENT.exists() else b""])

@@ -14,8 +14,8 @@ from cluster_os.system import Failure, commit, read_text
 
 from . import changes, difference, parts
 from .client import OPTIONS, piped, query
-from .common import DUMP, DUMP_FAILURE, OWN_TOKEN, RUN, STATE, write
-from .parts import Dump, open_dump
+from .common import ACCOUNTS, DUMP, DUMP_FAILURE, OWN_TOKEN, RUN, STATE, write
+from .parts import Dump, Part, open_dump
 
 # Outside the dump's folder, so that no snapshot has half a file.
 DRAFT = STATE / "dump.new"
@@ -54,19 +54,31 @@ def dump(is_urgent: bool) -> None:
         DUMP_FAILURE.unlink(missing_ok=True)
 
 
+def history_of(dump: Dump) -> list[Part]:
+    return [each for each in dump.parts if HISTORY.fullmatch(each.table)]
+
+
 def dump_accounts() -> None:
-    """Renews all but the history, which ../commit keeps safe. The file keeps its time, for that."""
+    """All but the history, which ../commit keeps safe. The standbys then need no new copy of that."""
     with noting_failure(), open_dump(DUMP) as file:
         earlier = Dump(file)
-        kept = [each for each in earlier.parts if HISTORY.fullmatch(each.table)]
-        tables = {each.table[1:-1].decode() for each in kept}
+        tables = {each.table[1:-1].decode() for each in history_of(earlier)}
         # An empty table has no part, and is dumped like the accounts.
         fresh = list(read_parts(*(f"--ignore-table-data=slurm.{name}" for name in tables)))
         definitions = b"".join(sql for table, sql in fresh if not table)
-        if kept and difference.schema(definitions) == difference.schema(earlier.definitions()):
-            members = chain(parts.members(fresh, earlier), map(earlier.member, kept))
-            return replace(DUMP, members, DUMP.stat().st_mtime)
+        if tables and difference.schema(definitions) == difference.schema(earlier.definitions()):
+            members = chain([earlier.identity, b"\n"], parts.members(fresh, earlier))
+            return replace(ACCOUNTS, members, time.time())
     dump(is_urgent=True)
+
+
+def merge_accounts() -> None:
+    """Into the dump that they were written for. It keeps its time, for ../commit."""
+    with open_dump(ACCOUNTS) as accounts, open_dump(DUMP) as file:
+        earlier = Dump(file)
+        if accounts.readline().strip() == earlier.identity:
+            members = chain([accounts.read()], map(earlier.member, history_of(earlier)))
+            replace(DUMP, members, DUMP.stat().st_mtime)
 
 
 def read_parts(*options: str) -> Iterator[tuple[bytes, bytes]]:

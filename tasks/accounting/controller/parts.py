@@ -59,6 +59,10 @@ class Dump:
     def sql_bytes(self) -> int:
         return sum(each.sql_bytes for each in self.parts)
 
+    @property
+    def identity(self) -> bytes:
+        return hashlib.sha256(b"".join(each.digest for each in self.parts)).hexdigest().encode()
+
     def member(self, part: Part) -> bytes:
         self._file.seek(part.start)
         return self._file.read(part.length)

@@ -164,20 +164,24 @@ def test_other_tables_and_a_damaged_database_are_loaded_whole(
         assert content() == expected
 
 
-def test_a_dump_of_the_accounts_keeps_the_history_and_its_time(nodes: tuple[Node, Node]) -> None:
+def test_new_accounts_leave_the_dump_alone_and_count_until_the_next(nodes: tuple[Node, Node]) -> None:
     first, second = nodes
     with first.leading():
         query(TABLES)
         dumps.dump_accounts()
-        began = first.dump.stat().st_mtime
+        whole = first.dump.read_bytes()
         query(CHANGES)
         dumps.dump_accounts()
-    assert first.dump.stat().st_mtime == began
-    # As a backup has it.
-    second.dump.write_bytes(gzip.compress(gzip.decompress(first.dump.read_bytes())))
-    with second.leading():
+    assert first.dump.read_bytes() == whole
+    with second.leading(after=first):
         found = "select count(*) from slurm.c_job_table; select id, name from slurm.user_table"
         assert query(found).split() == ["2000", "2", "ada"]
+        query("update slurm.user_table set name = 'eve'")
+        dumps.dump_accounts()
+        query("update slurm.user_table set name = 'by hand'")
+        dumps.dump(is_urgent=True)
+    with first.leading(after=second):
+        assert query("select name from slurm.user_table").strip() == "by hand"
 
 
 def test_the_list_of_changes_is_complete_after_a_restart_and_a_failover(
