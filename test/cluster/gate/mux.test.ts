@@ -54,6 +54,19 @@ test('data arrives complete and in order on the maximum number of streams', asyn
   client.close()
 })
 
+test('waiting for room leaves no listener behind', async () => {
+  const { client } = pair((_, lane) => lane.resume())
+  const lane = client.open({})
+  const before = lane.listenerCount('close')
+  for (let round = 0; round < 3; round++) {
+    assert.equal(lane.write(Buffer.alloc(2 * WINDOW_BYTES)), false)
+    await lane.drained()
+  }
+  assert.equal(lane.listenerCount('close'), before)
+  lane.on('error', () => undefined)
+  client.close()
+})
+
 test('a half-closed side still receives the response', async () => {
   const { client } = pair((_, lane) => {
     lane.begin({})

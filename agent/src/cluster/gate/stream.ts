@@ -92,8 +92,11 @@ export class GateStream extends Duplex {
   /** Resolves when the stream can be written to again, or has closed. */
   drained(): Promise<void> {
     return new Promise((resolve) => {
-      this.once('drain', resolve)
-      this.once('close', resolve)
+      const end = (): void => {
+        this.off('drain', end).off('close', end)
+        resolve()
+      }
+      this.on('drain', end).on('close', end)
     })
   }
 
