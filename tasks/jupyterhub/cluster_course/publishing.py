@@ -8,6 +8,7 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
+from stat import S_ISDIR, S_ISREG
 
 from cluster_os import hand_in, submissions
 from cluster_os.notebooks import grading_of, is_notebook, parse
@@ -75,19 +76,30 @@ def commit(folder: Path, message: str) -> bool:
     entries = os.fsdecode(git(folder, "ls-files", "-z", "--stage")).split("\0")
     if nested := [each.partition("\t")[2] for each in entries if each.startswith(NESTED)]:
         git(folder, "update-index", "--force-remove", "--", *nested)
-    git(folder, "add", "--all")
+    # Git writes what it takes for large files into one pack, and others into a file each.
+    git(folder, "-c", "core.bigFileThreshold=1", "add", "--all")
     if has_changed := bool(git(folder, "diff", "--cached", "--name-only")):
         git(folder, "commit", "--quiet", "--message", message)
     return has_changed
 
 
 def replace_files(folder: Path, files: Files) -> None:
-    for each in (path for path in folder.iterdir() if not path.name.startswith(".")):
-        if each.is_dir() and not each.is_symlink():
-            shutil.rmtree(each)
+    """It keeps those that are the same, as /shared makes a file far more slowly than it reads one."""
+    folders = {str(parent) for name in files for parent in Path(name).parents}
+    waiting = [path for path in folder.iterdir() if not path.name.startswith(".")]
+    missing = dict(files)
+    while waiting:
+        path = waiting.pop()
+        name, mode = str(path.relative_to(folder)), path.lstat().st_mode
+        if S_ISDIR(mode) and name in folders:
+            waiting += path.iterdir()
+        elif S_ISDIR(mode):
+            shutil.rmtree(path)
+        elif S_ISREG(mode) and name in files and path.read_bytes() == files[name]:
+            del missing[name]
         else:
-            each.unlink()
-    for name, content in files.items():
+            path.unlink()
+    for name, content in missing.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(content)
 

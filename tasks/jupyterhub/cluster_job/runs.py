@@ -164,6 +164,9 @@ class Run:
             label, language = self.environment["label"], self.environment["language"]
             kernel = {"name": fields["environment"], "display_name": label, "language": language}
             notebook["metadata"]["kernelspec"] = kernel
+            # The run replaces them, and each task of a sweep would read them first.
+            for cell in (each for each in notebook["cells"] if "outputs" in each):
+                cell["outputs"] = []
             (folder / "input.ipynb").write_text(json.dumps(notebook))
 
 

@@ -133,3 +133,11 @@ def test_a_second_run_proposes_twice_what_was_lacking(home):
     earlier = {"run": run, "states": {"1": "COMPLETED", "2": "OUT_OF_MEMORY"}}
     form = runs.form({"fields": {"again": "7"}, "earlier": earlier})
     assert (form["fields"]["memory"], form["fields"]["hours"], form["completed"]) == ("3", "2", 1)
+
+
+def test_a_notebooks_copy_has_none_of_its_earlier_outputs(home):
+    cell = {"cell_type": "code", "metadata": {}, "source": "1", "outputs": [{"text": "old"}]}
+    (home / "n.ipynb").write_text(json.dumps({"cells": [cell], "metadata": {}}))
+    fields = {"file": "n.ipynb", "environment": environments.NATIVE}
+    runs.Run({"fields": fields, "earlier": None}).write(home)
+    assert json.loads((home / "input.ipynb").read_text())["cells"] == [cell | {"outputs": []}]

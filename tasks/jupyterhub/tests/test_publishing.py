@@ -184,3 +184,30 @@ def test_the_other_teachers_can_write_what_git_creates(course):
     course.publish({"a": "2"})
     folders = [*(course.handouts / "week1/.git/objects").glob("??")]
     assert {each.stat().st_mode & 0o777 for each in folders} == {0o775}
+
+
+def test_many_files_make_few_of_git_s_own(course):
+    course.publish({f"data/{n}": f"{n} of many" for n in range(50)})
+    made = [e for e in (course.handouts / "week1/.git/objects").rglob("*") if e.is_file()]
+    assert len(made) < 10
+    assert {each.stat().st_mode & 0o044 for each in made} == {0o044}
+    assert (course.open()[0] / "data/49").read_text() == "49 of many"
+
+
+def test_an_update_writes_only_what_has_changed(course):
+    course.publish({"data/same": "1", "data/new": "1", "data/gone": "1", "a": "1", "b/c": "1"})
+    handout, source = course.handouts / "week1", course.teacher / "week1"
+    before = (handout / "data/same").stat().st_ctime_ns
+    for each in ("data/gone", "a", "b/c"):
+        (source / each).unlink()
+    (source / "b").rmdir()
+    course.publish({"data/new": "2", "a/now": "a folder", "b": "a file"})
+    assert (handout / "data/same").stat().st_ctime_ns == before
+    folder = course.open()[0]
+    files = (e for e in folder.rglob("[!.]*") if e.is_file())
+    assert {str(e.relative_to(folder)): e.read_text() for e in files} == {
+        "data/same": "1",
+        "data/new": "2",
+        "a/now": "a folder",
+        "b": "a file",
+    }
