@@ -8,7 +8,7 @@ export NAME
 export LAB := $(LAB)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup check format test test-cluster verify test-release docs build node clean
+.PHONY: help setup check format test test-cluster verify test-release docs pictures build node clean
 
 # help: list the targets
 help:
@@ -45,6 +45,10 @@ test-release: setup
 # docs: regenerate the reference pages in docs/reference
 docs: setup
 	@$(RUNTIME) agent/docs.ts
+
+# pictures: renew the README's pictures, from a new lab with a class and jobs
+pictures: setup
+	@$(RUNTIME) test/lab/pictures.ts
 
 # build: bundle the command line and the agent into dist/
 build: setup

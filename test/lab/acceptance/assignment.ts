@@ -123,7 +123,6 @@ async function mark(teacher: Page, receipt: string): Promise<void> {
   assert.ok((await row(teacher, 'lise').innerText()).includes(receipt))
   assert.match(await row(teacher, 'otto').innerText(), /not marked yet\s+late\s+0 of 5/)
   assert.match(await row(teacher, 'sam').innerText(), /not handed in\s+–/)
-  await screenshot(teacher, 'assignment.png', true)
   await assertFitsPhone(teacher)
   await link(teacher, 'Mark why').click()
   await row(teacher, 'lise').frameLocator('iframe').locator('mfrac').waitFor()
@@ -164,7 +163,6 @@ async function endLesson(lab: ServicesLab, page: Page): Promise<void> {
   assert.match(canvas, /^Student One,,0071,lise@example\.edu,,4\.5$/m)
   await untilRow(page, 'otto', /set.*running.*0\.5 CPU.*ps1/s)
   await untilRow(page, 'sam', /link unused.*never.*nothing/s)
-  await screenshot(page, 'class.png', true)
   await assertFitsPhone(page)
   for (const name of ['lise', 'otto']) {
     await button(page, `Stop: ${name}`).click()

@@ -63,7 +63,6 @@ async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
   await untilShown(page, '#free', /Kubernetes\)\s+room for \d+ small.*SLURM\)\s+3 CPUs/s)
   await untilShown(page, '#nodes tr', /0 of 1\s+\(\d+ more for Kubernetes/)
   assert.equal(await page.locator('main i, #usage, #backups').count(), 0)
-  await screenshot(page, 'cluster.png', true)
   await page.setViewportSize({ width: 360, height: 700 })
   assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360)
   await page.emulateMedia({ colorScheme: 'dark' })
