@@ -63,7 +63,8 @@ test('a machine that has died while connecting does not hold up a reconfiguratio
   const invocation = () => leader.read('systemctl show -P InvocationID slurmctld')
   const before = await invocation()
   const address = "$(scontrol show config | sed -n 's/^SlurmctldHost.*(\\(.*\\))/\\1/p')"
-  const connect = 'import socket, sys; socket.create_connection((sys.argv[1], 6817), 9, ("", 64999))'
+  const connect =
+    'import socket, sys; socket.create_connection((sys.argv[1], 6817), 9, ("", 64999))'
   const cut = `add table inet cut; add chain inet cut out { type filter hook output priority -10; };
     add rule inet cut out tcp sport 64999 tcp flags & (fin | rst) != 0 drop`
   await first.read(`nft '${cut}'; python3 -c '${connect}' ${address}`)

@@ -92,7 +92,9 @@ async function research(browser: Browser): Promise<void> {
   )
   const page = await logIn(browser, lab.hubUrl, 'demo', lab.password)
   await page.goto('/hub/cluster')
-  await page.locator('#mine tr', { hasText: /seeds.*running.*completed|seeds.*completed.*running/s }).waitFor()
+  await page
+    .locator('#mine tr', { hasText: /seeds.*running.*completed|seeds.*completed.*running/s })
+    .waitFor()
   await save(page, 'cluster.png')
   await savePart(page, '#mine', 'jobs.png')
 }

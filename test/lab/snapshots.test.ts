@@ -88,7 +88,9 @@ test('a full disk is reported, and snapshots go on when there is room', async ()
 })
 
 test('a small change of a committed file is appended, and any other makes a new base', async () => {
-  await node.read(`rm ${STATE}/*; head -c 1M /dev/urandom >${STATE}/large; touch ${STATE}/{small,other}`)
+  await node.read(
+    `rm ${STATE}/*; head -c 1M /dev/urandom >${STATE}/large; touch ${STATE}/{small,other}`,
+  )
   await lead()
   const ask = 'IO::Socket::UNIX->new("/run/guard/commit")->print("large small\\n")'
   await node.read(`perl -MIO::Socket::UNIX -e '${ask}'`)
