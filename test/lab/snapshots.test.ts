@@ -24,11 +24,10 @@ let node: TestNode
 const until = (command: string) => untilThere(node, command)
 const stop = () => node.sh('systemctl stop guard')
 
-async function lead(restore = ''): Promise<void> {
+async function lead(restore = '', options = ''): Promise<void> {
   const settings = `UNITS=app STATE=${STATE} RUN=/run SPOOL=/spool MAKER=aaaaaaaaaaaa`
   await node.read(`rm -f /spool/taken; echo 999999999 >/run/deadline
-    systemd-run -qG -u guard -p KillMode=mixed -p RuntimeDirectory=guard \\
-      env ${settings} RESTORE=${restore} perl /root/leader`)
+    systemd-run -qG -u guard -p KillMode=mixed ${options} env ${settings} RESTORE=${restore} perl /root/leader`)
   await until('test -e /spool/taken')
 }
 
@@ -88,10 +87,8 @@ test('a full disk is reported, and snapshots go on when there is room', async ()
 })
 
 test('a small change of a committed file is appended, and any other makes a new base', async () => {
-  await node.read(
-    `rm ${STATE}/*; head -c 1M /dev/urandom >${STATE}/large; touch ${STATE}/{small,other}`,
-  )
-  await lead()
+  await node.read(`cd ${STATE} && rm ./* && head -c 1M /dev/urandom >large && touch small other`)
+  await lead('', '-p RuntimeDirectory=guard')
   const ask = 'IO::Socket::UNIX->new("/run/guard/commit")->print("large small\\n")'
   await node.read(`perl -MIO::Socket::UNIX -e '${ask}'`)
   await until('test -e /spool/committed-v1')
