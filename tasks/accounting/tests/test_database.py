@@ -164,7 +164,7 @@ def test_other_tables_and_a_damaged_database_are_loaded_whole(
         assert content() == expected
 
 
-def test_new_accounts_leave_the_dump_alone_and_count_until_the_next(nodes: tuple[Node, Node]) -> None:
+def test_new_accounts_spare_the_dump_and_count_until_the_next(nodes: tuple[Node, Node]) -> None:
     first, second = nodes
     with first.leading():
         query(TABLES)
