@@ -102,9 +102,10 @@ def write(path: Path, content: bytes, mode: str, expected: bytes | None = None) 
             draft.symlink_to(os.fsdecode(content))
         else:
             draft.write_bytes(content)
-            is_replaced = path.is_file() and not path.is_symlink()
-            bits = path.stat().st_mode if is_replaced else draft.stat().st_mode
-            draft.chmod(bits & 0o777 | 0o110 * (mode == PROGRAM))
+            is_replaced = expected is not None and path.is_file() and not path.is_symlink()
+            if is_replaced or mode == PROGRAM:
+                bits = (path if is_replaced else draft).stat().st_mode
+                draft.chmod(bits & 0o777 | 0o110 * (mode == PROGRAM))
         if content_of(path) != expected:
             raise Failure(f"{printable(path.name)} was saved during the update; try again")
         # A new file can be fetched again, so only a replaced one is worth the wait for the disk.
@@ -112,8 +113,9 @@ def write(path: Path, content: bytes, mode: str, expected: bytes | None = None) 
             draft.replace(path)
         else:
             commit(draft, path)
-    finally:
+    except BaseException:
         draft.unlink(missing_ok=True)
+        raise
 
 
 @dataclass
