@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensurePackage } from '../../../lab/agents.ts'
 import { ROOT } from '../../../lab/site.ts'
-import { releasedCheckout } from '../../lab/released.ts'
+import { LAST_RELEASE, releasedCheckout } from '../../lab/released.ts'
 import { isChosen } from '../ratios.ts'
 import { writeTable } from '../report.ts'
 import { addNode, addUser, importUsers, leaderStarts, morning } from './changes.ts'
@@ -14,11 +14,11 @@ import { cpuOf, idleOf } from './cpu.ts'
 import {
   type Figures,
   ownTable,
-  RELEASE,
   releaseTable,
   rowsFor,
   type Sample,
   sizeTable,
+  TARGET,
   valueOf,
 } from './figures.ts'
 import { inRoom, type Room } from './room.ts'
@@ -84,7 +84,7 @@ async function measureImport(room: Room, note: Note, side: string): Promise<void
   const newcomers = room.up.splice(room.voters.length)
   await Promise.all(newcomers.map((node) => node.kill()))
   if (newcomers.length > 0) await room.untilCalm()
-  const decidedS = valueOf(stored('ours')['import']) / rows[4].target
+  const decidedS = valueOf(stored('ours')['import']) / TARGET
   const limitS = side === 'release' && decidedS > 0 ? decidedS : Number.POSITIVE_INFINITY
   note('import', await importUsers(room, users, limitS))
 }
@@ -93,7 +93,7 @@ const checkout = async () => ({ folder: ROOT, deb: await ensurePackage() })
 
 for (const side of ['ours', 'release'].filter((each) => sides.includes(each))) {
   if (!rows.some(({ id }) => isChosen(id))) break
-  const release = side === 'ours' ? await checkout() : await releasedCheckout(RELEASE)
+  const release = side === 'ours' ? await checkout() : await releasedCheckout(LAST_RELEASE)
   const spares = isChosen('node') || isChosen('newcomer') ? rounds + 1 : 0
   const note = recorder(side)
   await inRoom(release, { size: 3, spares }, async (room) => {

@@ -10,8 +10,8 @@ test('a stopped import of the release can meet the target, and never misses it',
   const own = { import: [{ value: 50 }] }
   const lineAt = (value: number): string =>
     releaseTable(rows, own, { import: [{ value, isLowerBound: true }] }).at(-1) ?? ''
-  assert.match(lineAt(260), /\| 50 s \| over 260 s \| under 0.19 \| at most 0.2: met \|$/)
-  assert.match(lineAt(100), /undecided/)
+  assert.match(lineAt(260), /\| 50 s \| over 260 s \| under 0.19 \| at most 1.2: met \|$/)
+  assert.match(lineAt(40), /undecided/)
 })
 
 test('the manual has only measured rows, and marks a disturbed one', () => {

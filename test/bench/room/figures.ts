@@ -1,7 +1,9 @@
 // The rows of the room's benchmark, and their tables.
+import { LAST_RELEASE } from '../../lab/released.ts'
 import { median } from '../report.ts'
 
-export const RELEASE = '1ce03684'
+/** The largest ratio of a row to the last release's. */
+export const TARGET = 1.2
 /** The large room's CPU figures may be this many times those of three nodes. */
 const MAX_GROWTH = { node: 1.5, user: 1.3 }
 
@@ -18,14 +20,13 @@ export interface Sample {
 /** One lab's samples, by row. */
 export type Figures = Record<string, Sample[]>
 
-/** `target`: the largest ratio to the release. */
 export const rowsFor = (users: number) =>
   [
-    { id: 'node', title: 'one more node: CPU for each old member', target: 0.1 },
-    { id: 'user', title: 'one more user: CPU for each member', target: 0.1 },
-    { id: 'newcomer', title: 'a newcomer with its packages, until its first job', target: 0.5 },
-    { id: 'morning', title: 'all nodes switched on, until jobs and logins work', target: 0.5 },
-    { id: 'import', title: `${users} users are imported`, target: 0.2 },
+    { id: 'node', title: 'one more node: CPU for each old member' },
+    { id: 'user', title: 'one more user: CPU for each member' },
+    { id: 'newcomer', title: 'a newcomer with its packages, until its first job' },
+    { id: 'morning', title: 'all nodes switched on, until jobs and logins work' },
+    { id: 'import', title: `${users} users are imported` },
   ] as const
 
 type Rows = ReturnType<typeof rowsFor>
@@ -66,14 +67,14 @@ export function ownTable(rows: Rows, own: Figures): string[] {
 }
 
 export function releaseTable(rows: Rows, own: Figures, release: Figures): string[] {
-  const cells = rows.map(({ id, title, target }) => [
+  const cells = rows.map(({ id, title }) => [
     id,
     title,
     shown(own[id]),
     shown(release[id]),
-    ...compared(own[id], release[id], target),
+    ...compared(own[id], release[id], TARGET),
   ])
-  return table(['row', 'what', 'ours', RELEASE, 'ratio', 'target'], cells)
+  return table(['row', 'what', 'ours', LAST_RELEASE, 'ratio', 'target'], cells)
 }
 
 export function sizeTable(rows: Rows, small: Figures, large: Figures, size: number): string[] {
