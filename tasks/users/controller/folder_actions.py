@@ -106,9 +106,8 @@ def listed(classes: Classes, me: User, _: Request) -> list[str]:
     lines = []
     for group, folder in classes.folders().items():
         if me in folder.invited:
-            names = [
-                e["name"] + " (has not joined)" * (e not in folder.members) for e in folder.invited
-            ]
+            users = sorted(folder.invited, key=lambda e: (e["uid"] != folder.owner, e["name"]))
+            names = [e["name"] + " (has not joined)" * (e not in folder.members) for e in users]
             lines.append(f"{group}: {', '.join(names)}")
     return lines or ["You share no folder. Make one: cluster-os folder share NAME USER"]
 

@@ -42,6 +42,11 @@ def test_an_invited_user_is_a_member_only_after_joining(node):
     assert members(node) == ["ada", "lise"]
 
 
+def test_the_list_names_the_owner_first(node):
+    ask(node, OTTO, "share", "data", users="ada")
+    assert ask(node, OTTO, "list") == ["otto.data: otto, ada (has not joined)"]
+
+
 def test_a_second_invitation_needs_consent_again(node):
     ask(node, LISE, "join", "ada.paper")
     ask(node, ADA, "unshare", "paper", users="lise")
