@@ -56,7 +56,7 @@ async function readClusterPage(lab: ServicesLab, page: Page): Promise<void> {
   await page.goto('/hub/cluster')
   await untilShown(page, '#mine tr', /\|a\s*completed.*\d+ %/s)
   await untilShown(page, '#nodes tr', /node3\s*up\s*\d+ %/)
-  await untilShown(page, '#disk', /student\.0 held .*week1/s)
+  await untilShown(page, '#disk', /student\.0 held .*class: /s)
   await untilShown(page, '#history', /up: 3 now/)
   await untilShown(page, '#queue tr', /later\s*student\.0\s*waiting.*on hold/s)
   await untilShown(page, '#services', /\d+ of \d+ services are healthy/)

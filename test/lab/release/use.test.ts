@@ -1,4 +1,7 @@
 // The gate's stage `use`: the acceptance tests that are too long for all-services.test.ts.
+import { BUILT_IN } from '../../../tasks/environments/commands/built-in.ts'
+import { $ } from '../../../tooling/command.ts'
+import { packShared } from '../../../tooling/pack.ts'
 import { labSuite } from '../../harness.ts'
 import { historyTests, limitTests } from '../acceptance/accounting.ts'
 import { assignmentTests } from '../acceptance/assignment.ts'
@@ -32,7 +35,13 @@ import { addReleaseDisk } from './disk.ts'
 const test = labSuite('lab/release/use', { timeoutMs: 1_700_000 })
 const lab = new ServicesLab()
 
-test.before(() => lab.start('all', addReleaseDisk))
+test.before(async () => {
+  await lab.start('all', addReleaseDisk)
+  // The upgraded cluster was founded without it.
+  if ((await lab.node.sh(`cluster-os env show ${BUILT_IN}`)).exitCode === 0) return
+  await $`docker cp ${await packShared(BUILT_IN)} ${lab.node.container}:/root/built-in.env`
+  await lab.operator.operated(`env add ${BUILT_IN} /root/built-in.env`)
+})
 test.after(() => lab.cluster.started.remove())
 
 jobTests(test, lab)
