@@ -32,6 +32,9 @@ const CLASS = '/hub/class/physics'
 const PAGE = `${CLASS}/assignments/ps1`
 const REASON = 'Because $x^2 = |x| \\cdot |x|$, and $\\frac{|x|}{1} \\geq 0$.'
 
+/** A narrow window moves the item into the toolbar's menu. */
+const IN_TOOLBAR = { state: 'attached' } as const
+
 const untilRow = (page: Page, name: string, hasText: RegExp) =>
   row(page, name).filter({ hasText }).waitFor()
 
@@ -103,10 +106,10 @@ async function lookAtSubmission(lab: ServicesLab, page: Page): Promise<void> {
   const before = await list()
   await page.locator('.receipt a').click()
   await page.locator('.jp-DirListing-item', { hasText: 'ps1.ipynb' }).dblclick()
-  await page.getByText('notebook is read-only').waitFor()
+  await page.getByText('notebook is read-only').waitFor(IN_TOOLBAR)
   const plain = 'physics-shared/hand-in/lise/plain/ps1.ipynb'
   await page.goto(`/user/lise/lab/tree/${plain}?reset`)
-  await page.getByText('notebook is read-only').waitFor()
+  await page.getByText('notebook is read-only').waitFor(IN_TOOLBAR)
   await page.getByText('physics | Idle').waitFor()
   assert.equal(await list(), before)
   await page.locator('.jp-DirListing-item', { hasText: 'ps1.ipynb' }).click({ button: 'right' })
