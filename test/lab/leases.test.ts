@@ -15,7 +15,7 @@ import {
   wrongResults,
 } from './coherence/kinds.ts'
 import { startWorker } from './coherence/worker.ts'
-import { LAB_LIMIT_MS, type Started, startNodes, type TestNode } from './nodes.ts'
+import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from './nodes.ts'
 import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/leases', { timeoutMs: LAB_LIMIT_MS })
@@ -68,6 +68,15 @@ const statCalls = (name: string): Promise<number> =>
     'F?STAT',
   )
 
+/** The script runs after demo has found no file `name`, and before demo creates it to append a line. */
+async function appendAfter(name: string, script: string): Promise<Ran> {
+  await node.read('mkdir -pm 777 /mnt/one/raced; rm -f /run/held; touch /run/hold')
+  const appended = node.sh(`runuser -u demo -- sh -c 'echo second >>/mnt/held/raced/${name}'`)
+  await untilThere(node, 'test -e /run/held')
+  await node.read(`cd /mnt/one/raced && ${script}; rm /run/hold`)
+  return appended
+}
+
 test.before(async () => {
   started = await startNodes(1, { base: SERVICES_BASE })
   node = started.nodes[0] as TestNode
@@ -77,6 +86,8 @@ test.before(async () => {
   await node.read(`${GCC} -o /root/waits.so && ${GCC} -DWAIT_MS=0 -o /root/hasty.so`)
   // However long a thread waits for a CPU, its next request counts as coming at once.
   await node.read(`${GCC} -DAT_ONCE_MS=${LAB_LIMIT_MS} -o /root/patient.so`)
+  await node.read('gcc -shared -fPIC /root/coherence/held_create.c -o /root/held.so')
+  await mount('held', '/root/held.so /root/waits.so')
   await mount('one', '/root/waits.so')
   await mount('two', '/root/waits.so')
   await mount('hasty', '/root/hasty.so')
@@ -136,6 +147,26 @@ test('lines that two mounts append arrive whole, up to 120 KiB', async () => {
   assert.equal(await python('appends.py', '/mnt/one/lines', '/mnt/two/lines'), 'whole')
 })
 
+test('a file that another mount has just made is opened with its own rights', async () => {
+  assert.equal((await appendAfter('open', 'umask 0; echo first >open')).exitCode, 0)
+  assert.equal(await node.read('cat /mnt/two/raced/open'), 'first\nsecond')
+  assert.match((await appendAfter('private', 'echo first >private')).stderr, /Permission denied/)
+  assert.equal(await node.read('cat /mnt/two/raced/private'), 'first')
+  assert.match(
+    (await appendAfter('link', 'ln -s /srv/1/raced/private link')).stderr,
+    /Permission denied/,
+  )
+  assert.equal(await node.read('cat /srv/1/raced/private'), 'first')
+})
+
+// The controller removes such a file only if it is empty.
+test('a server that has missed that file gets no second one with data', async () => {
+  const missed = 'find /srv/3 -samefile /srv/3/raced/missed -delete'
+  await appendAfter('missed', `umask 0; echo first >missed; ${missed}`)
+  assert.notEqual((await node.sh('cat /srv/3/raced/missed')).stdout, 'second\n')
+  assert.match(await node.read('cat /srv/1/raced/missed'), /^first/)
+})
+
 test('SQLite in WAL mode works on one mount at a time, and gives the other an error', async () => {
   assert.equal(await python('wal.py', '/mnt/one/wal.db', '/mnt/two/wal.db'), 'ok')
 })
@@ -145,7 +176,7 @@ test('a process that has lost its lock cannot write on', async () => {
 })
 
 test('the sanitizers have found nothing, and the analyzer of gcc finds nothing', async () => {
-  assert.equal(await node.read('systemctl is-active one two hasty patient | sort -u'), 'active')
+  assert.equal(await node.read('systemctl is-active held one two hasty patient | sort -u'), 'active')
   await node.read('cd /tmp; gcc -c -fanalyzer -Werror /root/shared/native/*.c')
 })
 

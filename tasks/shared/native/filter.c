@@ -8,7 +8,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 #include "clock.h"
@@ -98,6 +97,7 @@ static bool admit(const struct iovec *parts, int count, size_t size) {
   bool is_admitted = !attributes_answer(&request, &own) && own.header.error == 0;
   if (is_admitted && concerns_a_rule(request.header.opcode)) {
     leases_note(&request);
+    creates_rewrite(parts);
     struct pending *entry = malloc(sizeof *entry);
     require(entry != NULL, "filter: malloc");
     *entry = (struct pending){pending, request};
@@ -132,6 +132,8 @@ ssize_t writev(int fd, const struct iovec *parts, int count) {
   pthread_mutex_lock(&mutex);
   struct pending *entry = take_pending(reply->header.unique);
   if (entry) attributes_note(&entry->request, reply);
+  bool is_retried = entry && creates_must_retry(&entry->request, reply);
+  if (is_retried) reply->header.error = -ESTALE;
   bool is_edited = entry && reply->header.error == 0 && size == reply->header.len;
   bool must_wait = is_edited && leases_edit(&entry->request, reply);
   if (is_edited) {
@@ -140,7 +142,7 @@ ssize_t writev(int fd, const struct iovec *parts, int count) {
   }
   pthread_mutex_unlock(&mutex);
   free(entry);
-  if (!is_edited) return next_writev(fd, parts, count);
+  if (!is_edited && !is_retried) return next_writev(fd, parts, count);
   if (!must_wait) return next_writev(fd, &(struct iovec){reply, size}, 1);
   out.due_ns = now_ns() + WAIT_MS * NS_PER_MS;
   ssize_t queued = TEMP_FAILURE_RETRY(write(delay_pipe[1], &out, sizeof out));

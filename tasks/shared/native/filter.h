@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/uio.h>
 
 // The kernel starts a lease a little after the reply, and rounds it up to its next tick.
 #ifndef WAIT_MS
@@ -64,6 +65,10 @@ void appends_edit(const struct request *request, struct reply *reply);
 bool attributes_answer(const struct request *request, struct reply *reply);
 // It also gets errors, and the start of long replies.
 void attributes_note(const struct request *request, const struct reply *reply);
+// Changes the request that GlusterFS gets, in the first part of its buffer.
+void creates_rewrite(const struct iovec *first);
+// It also gets errors.
+bool creates_must_retry(const struct request *request, const struct reply *reply);
 // Returns false for a request that is refused as busy.
 bool wal_admit(const struct request *request);
 void wal_edit(const struct request *request, struct reply *reply);
