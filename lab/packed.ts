@@ -90,10 +90,11 @@ const SOURCES = {
   'role.jupyter': 'tasks/jupyterhub/jupyter-linux-64.lock',
   'role.vscode': 'tasks/jupyterhub/vscode.yml',
 }
-export type KnownEnvironment = keyof typeof SOURCES
+export type KnownEnvironment = keyof typeof SOURCES | 'science'
 
 /** Built once for each recipe and builder. Gives the packed file's path. */
 export async function packedFile(name: KnownEnvironment): Promise<string> {
+  if (name === 'science') return await packShared(name)
   const options = { replacements: [], cuda: '', note: (): void => undefined }
   const recipe = readRecipe(join(ROOT, SOURCES[name]), options)
   const version = keyOf([recipe, builderDigest()]).slice(0, 10)

@@ -3,7 +3,6 @@
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
-import { copyPacked, packedFor } from '../../lab/packed.ts'
 import { ROOT } from '../../lab/site.ts'
 import { ServicesLab } from './acceptance/lab.ts'
 import { linksOf } from './acceptance/students.ts'
@@ -40,8 +39,7 @@ async function savePart(page: Page, selector: string, name: string): Promise<voi
 }
 
 async function addCourse(): Promise<void> {
-  const packed = await packedFor(['nbgrader'])
-  for (const node of lab.nodes) await copyPacked(node, packed)
+  await lab.supply('nbgrader')
   const people = WORK.map((_, n) => `Student ${n + 1},${loginOf(n)}@example.edu`)
   await put(lab.node, Buffer.from(['Name,Email', ...people].join('\n')), '/root/class.csv')
   await lab.operator.operated("config set roles.jupyterhub.vars.jupyterhub_title 'Room 12'")

@@ -1,7 +1,6 @@
 // A course from the operator's one command to the marks, in browsers and without a terminal.
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
-import { copyPacked, packedFor } from '../../../lab/packed.ts'
 import type { Suite } from '../../harness.ts'
 import { put } from '../agents.ts'
 import { inBrowser, screenshot } from '../browser.ts'
@@ -226,8 +225,7 @@ async function teach(lab: ServicesLab, browser: Browser): Promise<void> {
 
 export function assignmentTests(test: Suite, lab: ServicesLab): void {
   test('assignment: one command adds a course, and neither it nor a new size restarts the hub', async () => {
-    const packed = await packedFor(['nbgrader'])
-    for (const node of lab.nodes) await copyPacked(node, packed)
+    await lab.supply('nbgrader')
     const pod = await lab.node.read(HUB_POD)
     const vars = '{jupyterhub_title: Room 12, jupyterhub_sizes: [{name: Exercise, cpus: 0.5}]}'
     await lab.operator.operated(`config set roles.jupyterhub.vars '${vars}'`)

@@ -8,7 +8,7 @@ import { ensurePackage, Operator } from '../../../lab/agents.ts'
 import { createCluster } from '../../../lab/create.ts'
 import { completeFounding } from '../../../lab/founding.ts'
 import { SERVICES_BASE } from '../../../lab/image.ts'
-import { packedFile, packedForLab } from '../../../lab/packed.ts'
+import { copyPacked, packedFile, packedFor, packedForLab } from '../../../lab/packed.ts'
 import { PASSWORD_FILE, servicesOf } from '../../../lab/services.ts'
 import { ROOT } from '../../../lab/site.ts'
 import { $ } from '../../../tooling/command.ts'
@@ -95,6 +95,12 @@ export class ServicesLab {
     if (!/^ +other:/m.test(config)) await this.operate('user add other')
     this.password = await this.node.read(`cat ${PASSWORD_FILE}`)
     await converge(this.node)
+  }
+
+  /** Gives each node the service's environments, as the installer does. */
+  async supply(service: string): Promise<void> {
+    const packed = await packedFor([service])
+    for (const node of this.nodes) await copyPacked(node, packed)
   }
 
   /** An operator's command that has to succeed. Gives its output. */

@@ -1,7 +1,6 @@
 // A teacher who needs no operator: a late student, a team, a removal, and a workshop's claims.
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
-import { copyPacked, packedFor } from '../../../lab/packed.ts'
 import type { Suite } from '../../harness.ts'
 import { put } from '../agents.ts'
 import { inBrowser, logIn, newPage, stopNotebook } from '../browser.ts'
@@ -235,8 +234,7 @@ export async function claimSeats(
 
 export function lateStudentTests(test: Suite, lab: ServicesLab): void {
   test('seats: a late student gets the handout, joins a team, hands in, and is in the marks', async () => {
-    const packed = await packedFor(['nbgrader'])
-    for (const node of lab.nodes) await copyPacked(node, packed)
+    await lab.supply('nbgrader')
     await lab.operator.operated('config set roles.nbgrader.state on')
     await addCourse(lab, 'seminar /root/seats.csv --teachers grace@example.edu')
     await inBrowser((browser) => teachLateStudent(lab, browser))

@@ -1,6 +1,5 @@
 // nbgrader's own example assignment, and a class that hands in its two sample submissions.
 import { quoteWord } from '../../../agent/src/engine/connection/quote.ts'
-import { copyPacked, packedFor } from '../../../lab/packed.ts'
 import type { ServicesLab } from '../acceptance/lab.ts'
 import { put } from '../agents.ts'
 import { untilThere } from '../wait.ts'
@@ -14,8 +13,7 @@ export const THIRTY = Array.from({ length: 30 }, (_, n) => studentOf(n))
 
 /** Its teachers are marie and irene. One more student hands in nothing. */
 export async function addChemistry(lab: ServicesLab, flags = ''): Promise<void> {
-  const packed = await packedFor(['nbgrader'])
-  for (const node of lab.nodes) await copyPacked(node, packed)
+  await lab.supply('nbgrader')
   const list = ['Login', ...THIRTY, studentOf(30)].join('\n')
   await put(lab.node, Buffer.from(list), '/root/chemistry.csv')
   const rest = `--teachers marie,irene --out /root/links.csv --force ${flags}`

@@ -1,7 +1,4 @@
 // The gate's stage `use`: the acceptance tests that are too long for all-services.test.ts.
-import { BUILT_IN } from '../../../tasks/environments/commands/built-in.ts'
-import { $ } from '../../../tooling/command.ts'
-import { packShared } from '../../../tooling/pack.ts'
 import { labSuite } from '../../harness.ts'
 import { historyTests, limitTests } from '../acceptance/accounting.ts'
 import { assignmentTests } from '../acceptance/assignment.ts'
@@ -30,6 +27,7 @@ import { seatTests } from '../acceptance/seats.ts'
 import { sharedFolderTests } from '../acceptance/shared-folders.ts'
 import { certificateTests } from '../address/certificates.ts'
 import { assertNothingPending } from '../costs.ts'
+import { converge } from '../kubernetes.ts'
 import { addReleaseDisk } from './disk.ts'
 
 const test = labSuite('lab/release/use', { timeoutMs: 1_700_000 })
@@ -38,9 +36,9 @@ const lab = new ServicesLab()
 test.before(async () => {
   await lab.start('all', addReleaseDisk)
   // The upgraded cluster was founded without it.
-  if ((await lab.node.sh(`cluster-os env show ${BUILT_IN}`)).exitCode === 0) return
-  await $`docker cp ${await packShared(BUILT_IN)} ${lab.node.container}:/root/built-in.env`
-  await lab.operator.operated(`env add ${BUILT_IN} /root/built-in.env`)
+  if ((await lab.node.sh('cluster-os env show science')).exitCode === 0) return
+  await lab.operator.addPacked('science')
+  await converge(lab.node)
 })
 test.after(() => lab.cluster.started.remove())
 
