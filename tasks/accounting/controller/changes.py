@@ -21,6 +21,13 @@ EVENTS = ("insert", "update")
 MAX_SCRIPT_KIB = 64
 KEPT_SCRIPT = f"""if(length(new.batch_script) > {MAX_SCRIPT_KIB * 1024},
     '# The history keeps no script of more than {MAX_SCRIPT_KIB} KiB.', new.batch_script)"""
+# slurmdbd gets the number of a known script by updating its time. With a trigger, MariaDB returns
+# that only if the row changes, so the same script in the same second would stop all records.
+CHANGED_TIME = "new.last_used - interval (new.last_used = old.last_used) second"
+SCRIPT_CHANGES = {
+    "insert": f"new.batch_script = {KEPT_SCRIPT}",
+    "update": f"new.batch_script = {KEPT_SCRIPT}, new.last_used = {CHANGED_TIME}",
+}
 
 
 def names(statement: str) -> list[str]:
@@ -63,9 +70,9 @@ def track(has_changes: bool) -> None:
                 sql += f"""replace into cluster_os.changed select job_db_inx, {step}, unix_timestamp()
                     from slurm.`{table}` where {is_recent.format(oldest())};"""
     for table in (e for e in tables_with("batch_script") if e.endswith("_job_script_table")):
-        for event in EVENTS:
+        for event, change in SCRIPT_CHANGES.items():
             sql += f"""create trigger slurm.`{table[:-6]}_{event}` before {event} on slurm.`{table}`
-                for each row set new.batch_script = {KEPT_SCRIPT};"""
+                for each row set {change};"""
     query(sql)
     write(TRACKED, "".join(f"{table}\n" for table in found))
 

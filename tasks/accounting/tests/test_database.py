@@ -1,5 +1,6 @@
 """Dumps, loads and standbys, on MariaDB servers of the test's own."""
 
+import ctypes
 import gzip
 import shutil
 import subprocess
@@ -33,6 +34,8 @@ insert into c_step_table values (5, 'batch', null);
 delete from user_table where name = 'ada';
 update user_table set name = 'ada' where name = 'bob';
 insert into keyless values (1);"""
+SCRIPTS = """create table slurm.c_job_script_table (hash_inx int auto_increment primary key,
+    batch_script longtext charset utf8mb4, last_used timestamp default now(), script_hash int unique)"""
 STATE = common.STATE
 MODULES = (changes, client, database, dumps, standby, usage)
 
@@ -241,13 +244,35 @@ def test_a_large_script_is_replaced_by_a_note_also_after_a_failover(
 ) -> None:
     first, second = nodes
     table = "slurm.c_job_script_table"
-    columns = "hash_inx int primary key, batch_script longtext charset utf8mb4"
-    lead_and_dump(first, f"create table {table} ({columns})")
+    lead_and_dump(first, SCRIPTS)
     for node, after in ((first, None), (first, None), (second, first)):
         with node.leading(after):
-            query(f"""replace into {table} values
+            query(f"""replace into {table} (hash_inx, batch_script) values
                 (1, repeat('a', 65536)), (2, repeat('a', 65537)), (3, null), (4, null);
                 update {table} set batch_script = repeat('ü', 40000) where hash_inx = 3""")
             kept, *large, none = query(f"select batch_script from {table}").splitlines()
             assert (kept, none) == ("a" * 65536, "NULL")
             assert large == 2 * ["# The history keeps no script of more than 64 KiB."]
+
+
+def inserted_ids(node, statements):
+    """As slurmdbd's client library gives them. The command `mariadb` shows none."""
+    library = ctypes.CDLL("libmariadb.so.3")
+    library.mysql_init.restype = library.mysql_real_connect.restype = ctypes.c_void_p
+    connection = ctypes.c_void_p(library.mysql_init(None))
+    place = b"slurm", 0, bytes(node.folder / "sock")
+    assert library.mysql_real_connect(connection, None, None, None, *place, ctypes.c_ulong())
+    for statement in statements:
+        assert library.mysql_query(connection, statement.encode()) == 0
+        yield library.mysql_insert_id(connection)
+    library.mysql_close(connection)
+
+
+def test_jobs_with_one_script_in_one_second_all_get_its_number(nodes: tuple[Node, Node]) -> None:
+    first, _ = nodes
+    lead_and_dump(first, SCRIPTS)
+    note_use = """insert into c_job_script_table (script_hash) values (5) on duplicate key
+        update last_used = values(last_used), hash_inx = last_insert_id(hash_inx)"""
+    with first.leading():
+        ids = list(inserted_ids(first, ["set timestamp = 1800000000", *4 * [note_use]]))
+    assert ids[1:] == [1, 1, 1, 1]
