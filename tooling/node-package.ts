@@ -8,7 +8,7 @@ import { say } from './say.ts'
 import { DIST, VERSION } from './step.ts'
 
 /** The newest file of these decides whether the package is rebuilt. */
-const SOURCES = ['agent', 'docs', 'examples', 'playbooks', 'tasks']
+export const SOURCES = ['agent', 'docs', 'examples', 'playbooks', 'tasks']
 
 /** `dist/cluster-os_VERSION_amd64.deb`, built when it is older than its sources. */
 export function ensurePackage(): Promise<string> {

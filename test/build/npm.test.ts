@@ -2,7 +2,16 @@
 // installation in a clean container is in test/lab/release/operate.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { writeDeb } from '../../agent/deb.ts'
@@ -17,14 +26,16 @@ test.after(() => rmSync(folder, { recursive: true }))
 const run = (cwd: string, program: string, ...words: string[]): string =>
   execFileSync(program, words, { cwd, encoding: 'utf8', stdio: 'pipe' })
 
-test('the tarball has the bundle and the playbooks, and no sources or tests', () => {
+test("the tarball builds a node's package, and has no sources or tests", () => {
   const [{ files }] = JSON.parse(run(root, 'npm', 'pack', '--dry-run', '--json')) as [
     { files: { path: string }[] },
   ]
   const paths = files.map(({ path }) => path)
-  for (const path of ['dist/cluster-os.mjs', 'dist/cluster-os-package.mjs', 'playbooks/site.yml']) {
-    assert.ok(paths.includes(path), path)
-  }
+  const installed = join(folder, 'installed')
+  for (const path of paths) cpSync(join(root, path), join(installed, path))
+  symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'))
+  const built = run(installed, process.execPath, 'dist/cluster-os-package.mjs', 'amd64', folder)
+  assert.match(built, /_amd64\.deb \d+ MiB/)
   assert.deepEqual(
     paths.filter((path) => /\.(?:ts|deb)$|^(?:test|lab)\//.test(path)),
     [],

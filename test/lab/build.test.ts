@@ -7,20 +7,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ROOT } from '../../lab/site.ts'
 import { $ } from '../../tooling/command.ts'
+import { SOURCES } from '../../tooling/node-package.ts'
 import { labSuite } from '../harness.ts'
 
 const test = labSuite('lab/build', { timeoutMs: 300_000 })
 
-const PARTS = [
-  'agent',
-  'docs',
-  'playbooks',
-  'tasks',
-  'CHANGELOG.md',
-  'LICENSE',
-  'package.json',
-  'tsconfig.json',
-]
+const PARTS = [...SOURCES, 'CHANGELOG.md', 'LICENSE', 'package.json', 'tsconfig.json']
 const LATER_S = Date.UTC(2090, 4, 3, 2, 1) / 1000
 /** Field e_machine of an ELF file's head, and what stands for aarch64 there. */
 const MACHINE_AT = 18
