@@ -176,7 +176,10 @@ test('a process that has lost its lock cannot write on', async () => {
 })
 
 test('the sanitizers have found nothing, and the analyzer of gcc finds nothing', async () => {
-  assert.equal(await node.read('systemctl is-active held one two hasty patient | sort -u'), 'active')
+  assert.equal(
+    await node.read('systemctl is-active held one two hasty patient | sort -u'),
+    'active',
+  )
   await node.read('cd /tmp; gcc -c -fanalyzer -Werror /root/shared/native/*.c')
 })
 
