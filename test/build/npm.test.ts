@@ -31,6 +31,9 @@ test("the tarball builds a node's package, and has no sources or tests", () => {
     { files: { path: string }[] },
   ]
   const paths = files.map(({ path }) => path)
+  for (const path of ['dist/cluster-os.mjs', 'dist/cluster-os-package.mjs', 'playbooks/site.yml']) {
+    assert.ok(paths.includes(path), path)
+  }
   const installed = join(folder, 'installed')
   for (const path of paths) cpSync(join(root, path), join(installed, path))
   symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'))
