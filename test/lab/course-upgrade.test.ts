@@ -1,4 +1,5 @@
-// (Campaign.) A course of the last release in mid-term, on one node, goes through the upgrade.
+// (Campaign.) One node of the last release goes through the upgrade in mid-term, with a course, a
+// backup and a running job.
 import assert from 'node:assert/strict'
 import { quoteWord } from '../../agent/src/engine/connection/quote.ts'
 import { ensurePackage } from '../../lab/agents.ts'
@@ -8,7 +9,10 @@ import { ServicesLab } from './acceptance/lab.ts'
 import { RIGHT } from './course/grading.ts'
 import { handInStarter } from './course/marks.ts'
 import { PHYSICS } from './course/people.ts'
+import { addDisk } from './disks.ts'
+import { assertStartedOnce, release, submit, untilState } from './jobs.ts'
 import { LAST_RELEASE, releasedCheckout } from './released.ts'
+import { WRITE_ON } from './upgraded.ts'
 import { untilThere } from './wait.ts'
 
 const test = labSuite('lab/course-upgrade', { timeoutMs: 1_700_000, campaign: true })
@@ -17,6 +21,8 @@ const lab = new ServicesLab(1)
 const TASKS = '/usr/share/cluster-os/tasks'
 const STUDENTS = ['lise', 'max', 'otto']
 const WHY = { notebook: 'hw', cell: 'why' }
+
+let running: string
 
 /** A request of the hub's pages, to the program that the gate runs for it. */
 async function ask(user: string, program: string, fields: Record<string, string>) {
@@ -70,10 +76,32 @@ test('deadlines, receipts, marks and folders stay', async () => {
   await lab.as('ada', 'nbgrader generate_feedback hw; nbgrader release_feedback hw')
   const before = await everything()
   assert.match(before.marks, /lise,,4\.5/)
+  await addDisk(lab.node, 'usb', 4096)
+  const setUp = 'backup setup node1:/srv/usb/backup --out /root/recovery.json'
+  assert.match(await lab.operate(setUp), /^backed up/m)
+  running = await submit(lab.node, WRITE_ON)
+  await untilState(lab.node, running, 'RUNNING')
   await copyPacked(lab.node, await packedFor(['nbgrader']))
   await lab.fromOutside('upgrade', await ensurePackage(), '--timeout', '20m')
   await untilThere(lab.node, 'test -d /opt/cluster-os/nbgrader/lib/python3.14')
   assert.deepEqual(await everything(), before)
+})
+
+test('the job has run on', async () => {
+  await untilState(lab.node, running, 'RUNNING')
+  await release(lab.nodes, 'upgraded')
+  await untilState(lab.node, running, 'COMPLETED')
+  await assertStartedOnce(lab.nodes, [running])
+})
+
+test("a student gets work back from the last release's backup, and backups go on", async () => {
+  const sums = 'sha256sum physics/hw/*.ipynb'
+  const before = await lab.as('lise', sums)
+  await untilThere(lab.node, 'cluster-os backup list')
+  await lab.as('lise', 'rm -r physics/hw && cluster-os backup restore physics/hw')
+  assert.equal(await lab.as('lise', sums), before)
+  assert.match(await lab.node.read('cluster-os backup now'), /^backed up/m)
+  await lab.node.read('cluster-os backup check')
 })
 
 test('the term goes on: the same release and a moved deadline change no mark', async () => {
