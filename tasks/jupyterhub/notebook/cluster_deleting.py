@@ -16,6 +16,7 @@ from jupyter_server.base.handlers import APIHandler
 from tornado import web
 
 T = TypeVar("T")
+LISTING_RETRIES = 3
 
 
 async def change(verb: str, work: Callable[[Path], T], contents: Any, path: str) -> T:
@@ -39,6 +40,18 @@ class ContentsWithTrash(Contents):
             if not cluster_trash.is_inside(Path(self._get_os_path(path))):
                 await self.checkpoints.delete_all_checkpoints(path)
         self.emit(data={"action": "delete", "path": path.strip("/")})
+
+    async def save(self, model: dict[str, Any], path: str = "") -> Any:
+        if cluster_trash.is_inside(Path(self._get_os_path(path.strip("/")))):
+            raise web.HTTPError(400, "Files in the trash are deleted. Save in another folder.")
+        return await super().save(model, path)
+
+    async def _dir_model(self, path: str, content: bool = True) -> Any:
+        """Jupyter calls a folder missing if one of its files goes during the listing."""
+        for _ in range(LISTING_RETRIES):
+            with suppress(web.HTTPError):
+                return await super()._dir_model(path, content)
+        return await super()._dir_model(path, content)
 
 
 class TrashHandler(APIHandler):
