@@ -18,7 +18,8 @@ class Page(BaseHandler):
     def lab_link(self, path: str) -> str:
         # JupyterHub decodes the path once, and then uses it as an address.
         once = re.sub("[%#?]", lambda sign: quote(sign[0]), path)
-        return f"{self.hub.base_url}user-redirect/lab/tree/{quote(once)}"
+        # JupyterLab takes "tree" with no path for a file's name.
+        return f"{self.hub.base_url}user-redirect/lab{'/tree/' * bool(path)}{quote(once)}"
 
     async def show(self, template: str, **values: object) -> None:
         self.set_header("Cache-Control", "no-store")

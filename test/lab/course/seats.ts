@@ -21,6 +21,7 @@ export async function fillPerson(page: Page, form: string, person: Person): Prom
 export async function addStudent(teacher: Page, person: Person): Promise<[string, string]> {
   await fillPerson(teacher, '.add-student', person)
   assert.equal(await press(teacher, 'Add student'), '')
+  assert.ok((await teacher.innerText('[role=status]:has(#link)')).includes(`(${person.name})`))
   const { pathname, hash } = new URL(await teacher.innerText('#link'))
   return [await teacher.innerText('[role=status]:has(#link) b'), pathname + hash]
 }
