@@ -29,7 +29,7 @@ def regraded(results: list[Result], is_forced: bool) -> list[str]:
             )
             return (
                 f"the work of {result.receipt(result.counts_at)} replaces that of "
-                f"{result.receipt(result.at)}, which has {result.score:g} points.{late} "
+                f"{result.receipt(result.at)}, whose score is {result.score:g}.{late} "
                 "Marks by hand have to be confirmed"
             )
         return f"graded again, as {result.why_outdated or 'you ask'}; the score may change"

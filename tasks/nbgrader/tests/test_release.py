@@ -67,6 +67,13 @@ def test_a_refusal_names_the_notebook_the_cell_and_the_cure(course, listed, file
     assert not course.outbound.exists()
 
 
+def test_a_release_asks_about_questions_without_points(course):
+    more = cell("more", "assert square(2) == 4", grade=True, locked=True, points=0)
+    course.write([*cells(), more])
+    assert "p.ipynb gives no points for more." in course.do("release")
+    assert course.outbound.exists()
+
+
 def test_a_release_asks_about_its_own_grading_and_a_suspect_name(course):
     course.write(cells("assert square(-3) == -9"), **{"Lösung.pdf": "x"})
     asked = str(course.press("release"))

@@ -105,6 +105,9 @@ class Generate(GenerateAssignment):
         if is_top:
             draft.tests.templates[path.stem] = template
             draft.notes += self.choose_kernel(notebook, template, named, str(file))
+            # JupyterLab gives a new question 0 points.
+            if unscored := ", ".join(each.name for each in template.cells if each.points == 0):
+                draft.doubts.append(f"{file} gives no points for {unscored}.")
         for_each_cell(notebook, lambda cell: markers.check_none_left(cell.source))
         # A solution's pictures, and the state of its widgets.
         notebook.metadata.pop("widgets", None)
