@@ -86,6 +86,7 @@ function measureTests(users: number): void {
       const cost = {
         seconds: median(runs.map(({ seconds }) => seconds)),
         mib: Math.max(...runs.map(({ mib }) => mib)),
+        idleMib: Math.min(...runs.map(({ idleMib }) => idleMib)),
       }
       console.log(`${users} users, ${measure.title}: ${shown(cost)}`)
       assert.ok(cost.mib > 0, `no process matched ${measure.command}`)
@@ -110,9 +111,11 @@ test("no memory grows faster than the data, and one user's hardly grows", () => 
     assert.ok(small && large, `${measure.title} was not measured at both sizes`)
     const limit = measure.isOfOneUser ? 2 : LARGE / SMALL
     const ratios = [large.seconds / small.seconds, large.mib / small.mib] as const
-    if (ratios[1] > limit) grown.push(measure.title)
+    const heldMib = measure.holdsAllUsers ? large.idleMib - small.idleMib : 0
+    const hasGrown = large.mib - heldMib > limit * small.mib || ratios[1] > LARGE / SMALL
+    if (hasGrown) grown.push(measure.title)
     const { maxSlowdown = limit } = measure
-    const isMet = ratios[0] <= maxSlowdown && ratios[1] <= limit
+    const isMet = ratios[0] <= maxSlowdown && !hasGrown
     const result = `at most ${maxSlowdown}: ${isMet ? 'met' : 'missed'}`
     const growth = ratios.map((ratio) => ratio.toFixed(1)).join(', ')
     return `| ${[measure.title, shown(small), shown(large), growth, result, measure.runs].join(' | ')} |`

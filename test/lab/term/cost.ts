@@ -8,6 +8,8 @@ const SAMPLE_MS = 100
 export interface Cost {
   readonly seconds: number
   readonly mib: number
+  /** Before the work. */
+  readonly idleMib: number
 }
 
 function readProc(pid: string, file: string): string {
@@ -37,9 +39,10 @@ export async function costOf(
       kib = Math.max(kib, Number(/^VmRSS:\s*(\d+)/m.exec(readProc(pid, 'status'))?.[1] ?? 0))
   }
   sample()
+  const idleMib = kib / 1024
   const timer = setInterval(sample, SAMPLE_MS)
   try {
-    return { seconds: await work(), mib: kib / 1024 }
+    return { seconds: await work(), mib: kib / 1024, idleMib }
   } finally {
     clearInterval(timer)
   }

@@ -21,6 +21,8 @@ export interface Measure {
   readonly title: string
   /** Its own data is the same at both sizes. */
   readonly isOfOneUser?: boolean
+  /** Its server holds every user's record, so its idle memory may grow as the users do. */
+  readonly holdsAllUsers?: boolean
   /** A stricter target for the growth of its time. */
   readonly maxSlowdown?: number
   readonly runs: number
@@ -134,6 +136,7 @@ export const MEASURES: readonly Measure[] = [
   {
     title: "`sacct` for a user's whole term",
     isOfOneUser: true,
+    holdsAllUsers: true,
     runs: 3,
     command: /slurmdbd|^sacct /,
     run: (lab) => asDemo(lab, HISTORY),
