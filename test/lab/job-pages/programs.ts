@@ -5,7 +5,7 @@ import type { ServicesLab } from '../acceptance/lab.ts'
 import { stopNotebook } from '../browser.ts'
 import { CONVERGED_MS } from '../cluster.ts'
 import { button } from '../course/pages.ts'
-import { untilThere } from '../wait.ts'
+import { until, untilThere } from '../wait.ts'
 import { alone, write } from './pages.ts'
 
 const PORT = 8123
@@ -22,8 +22,14 @@ export function programTests(test: Suite, lab: ServicesLab): void {
 
       await page.goto('/user/demo/vscode/')
       await page.locator('.explorer-folders-view', { hasText: '.config' }).waitFor()
-      await page.keyboard.press('Control+Shift+Backquote')
-      await button(page, 'Trust Folder & Continue').click()
+      const trust = button(page, 'Trust Folder & Continue')
+      // VS Code shows the files before it takes this key.
+      await until('VS Code asks for trust', async () => {
+        await page.keyboard.press('Control+Shift+Backquote')
+        await trust.waitFor({ timeout: 10_000 }).catch(() => {})
+        return trust.isVisible()
+      })
+      await trust.click()
       await page.locator('.terminal-wrapper.active .xterm').click()
       await untilThere(lab.node, "pgrep -U demo -f 'bash --init-file'")
       await page.keyboard.type(`python3 -m http.server -b 127.0.0.1 -d site ${PORT} &\n`)
