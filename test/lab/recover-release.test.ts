@@ -1,5 +1,5 @@
-// (Campaign.) Each earlier release with backups saves a cluster with all services, and this checkout
-// recovers it on a new machine.
+// (Campaign.) Each earlier release with backups saves a cluster with all services, and this
+// checkout recovers it on a new machine.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -51,8 +51,6 @@ const oldLink = (name: string, inside = '') =>
 function studentTests(test: Suite, lab: CourseLab, pages: Visitors): void {
   test('handouts: a link opens the copy, and an update brings new cells and says what lies beside', async () => {
     const { ada, lise } = pages
-    await ada.goto('/hub/class/physics')
-    assert.equal(await link(ada, 'your notebook').getAttribute('href'), '/hub/user-redirect/lab')
     await lab.as('ada', writeNotebook(`${NAME}/w.ipynb`, 'Exercise 1', 'Your answer'))
     assert.equal(await publish(ada, `~/${NAME}`), `${NAME} is published.`)
     await link(lise, 'Courses').click()
@@ -164,6 +162,11 @@ function teacherTests(test: Suite, lab: CourseLab, pages: Visitors): void {
 }
 
 export function handoutTests(test: Suite, lab: CourseLab, pages: Visitors): void {
+  test('handouts: while there are none, the page links to JupyterLab with no path', async () => {
+    await pages.ada.goto('/hub/class/physics')
+    const href = await link(pages.ada, 'your notebook').getAttribute('href')
+    assert.equal(href, '/hub/user-redirect/lab')
+  })
   studentTests(test, lab, pages)
   teacherTests(test, lab, pages)
 }
