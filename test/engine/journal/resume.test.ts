@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs
 import { join } from 'node:path'
 import { processStamp } from '../../../agent/src/shared/sys/process.ts'
 import { suite } from '../../harness.ts'
-import { call, journalText, killAt, lines, placesOf, RUN, start } from './run.ts'
+import { call, HOLD, journalText, killAt, lines, placesOf, RUN, start } from './run.ts'
 
 const test = suite('engine/journal/resume')
 
@@ -42,6 +42,7 @@ const WIDE = `
   gather_facts: false
   tasks:
     - { name: extra, shell: '${NOTE}extra" >> {{ folder }}/log', vars: { folder: "{{ playbook_dir }}" } }
+    ${HOLD}
 `
 
 const INNER = `- { name: within, shell: '${NOTE}{{ item }}" >> {{ folder }}/log' }\n`
@@ -67,7 +68,7 @@ function twice(log: readonly string[], again: readonly Again[]): string[] {
 }
 
 test('killed at any of its lines, a run ends as an unbroken one', async () => {
-  const whole = place(WIDE_FILES)
+  const whole = place({ ...WIDE_FILES, killed: '' })
   const unbroken = await call(whole, [...RUN, '--output', 'json'])
   assert.equal(unbroken.code, 0, unbroken.out + unbroken.err)
   const expected = lines(whole, 'log').toSorted()
@@ -139,6 +140,7 @@ test('a secret word of -e has to be given again, and no other', async () => {
   gather_facts: false
   tasks:
     - { name: one, shell: 'echo one >> {{ folder }}/log' }
+    ${HOLD}
     - { name: two, shell: 'echo {{ db_password }} >> {{ folder }}/log' }
 `
   const tried = place({ 'play.yml': play })
@@ -164,6 +166,7 @@ test('a run does not go on with files that have changed, but by force', async ()
   gather_facts: false
   tasks:
     - { name: one, shell: 'echo one >> {{ folder }}/log' }
+    ${HOLD}
     - { name: two, shell: 'echo two >> {{ folder }}/log' }
 - { hosts: a, gather_facts: false, roles: [r] }
 `,
@@ -193,6 +196,7 @@ const OWING = `
   gather_facts: false
   tasks:
     - { name: change, shell: 'echo change >> {{ folder }}/log', notify: restart }
+    ${HOLD}
     - { name: breaks, command: 'test -e {{ folder }}/mended' }
   handlers:
     - { name: restart, shell: 'echo restart >> {{ folder }}/log' }
@@ -224,8 +228,7 @@ for (const [signal, exitCode] of [
   ['SIGHUP', 129],
 ] as const) {
   test(`a run that ${signal} has ended names what goes on with it`, async () => {
-    const wait = "    - { name: wait, command: 'sleep 20' }\n"
-    const tried = place({ 'play.yml': OWING.replace(/( +- \{ name: breaks)/, `${wait}$1`) })
+    const tried = place({ 'play.yml': OWING })
     const run = start(tried, RUN)
     await killAt(tried, run, /"kind":"done".*"change"/, 1, signal)
     const { code, err } = await run.ended

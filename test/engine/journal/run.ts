@@ -122,7 +122,11 @@ export async function killAt(
   kill()
   await run.ended
   watcher.close()
+  writeFileSync(join(place.folder, 'killed'), '')
 }
+
+/** A task that waits until `killAt` is through, so that a run cannot overtake its kill. */
+export const HOLD = "- { name: hold, wait_for: { path: '{{ playbook_dir }}/killed' } }"
 
 export function lines(place: Place, name: string): string[] {
   try {
