@@ -16,7 +16,7 @@ import { askHub } from './hub-login.ts'
 import { submit } from './jobs.ts'
 import { destroyNodes } from './nodes.ts'
 import { replaceMachines } from './release/disaster.ts'
-import { BEFORE_LAST_RELEASE, LAST_RELEASE, releasedCheckout } from './released.ts'
+import { releasedCheckout } from './released.ts'
 import { writeThesis } from './upgraded.ts'
 
 const test = labSuite('lab/recover-release', { campaign: true, timeoutMs: 2_400_000 })
@@ -26,7 +26,7 @@ const FACTS = `getent passwd demo other; cd /shared/home/demo
   sacct -aXnP -S now-1days -o jobid,user,state,submit,end
   kubectl get configmap kept -o jsonpath='{.metadata.uid} {.data}'`
 
-const RELEASES = { 'preview 3': '6eadeac7', '1.0': BEFORE_LAST_RELEASE, '1.1': LAST_RELEASE }
+const RELEASES = { 'preview 3': '6eadeac7', '1.0': '1ce03684', '1.1': 'c7f7fdbb' }
 
 async function assertRecovered(lab: ServicesLab, kept: string): Promise<void> {
   const { node } = lab
