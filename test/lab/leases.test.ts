@@ -16,7 +16,7 @@ import {
 } from './coherence/kinds.ts'
 import { startWorker } from './coherence/worker.ts'
 import { LAB_LIMIT_MS, type Ran, type Started, startNodes, type TestNode } from './nodes.ts'
-import { untilThere } from './wait.ts'
+import { until, untilThere } from './wait.ts'
 
 const test = labSuite('lab/leases', { timeoutMs: LAB_LIMIT_MS })
 
@@ -115,9 +115,10 @@ test('two mounts that cache folders agree in every way of sharing a file', async
   assert.deepEqual(await between('one', 'two', wrongResults), [])
 })
 
+// It shows only in a turn that ends within the lease, which few do on a busy machine.
 test('with the wait switched off, a replaced folder is stale and a closed one is open', async () => {
-  assert.notDeepEqual(await between('hasty', 'two', REPLACED_FOLDER), [])
-  assert.notDeepEqual(await between('hasty', 'two', CLOSED_FOLDER), [])
+  for (const [what, kind] of Object.entries({ REPLACED_FOLDER, CLOSED_FOLDER }))
+    await until(`${what} goes wrong`, async () => (await between('hasty', 'two', kind)).length > 0)
 })
 
 test('a mount caches folders only while its permission lasts', async () => {
