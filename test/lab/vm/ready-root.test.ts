@@ -33,6 +33,8 @@ const TAG = `cluster-os-lab:ready-root-${process.pid}`
 const SERVICES = process.env['SERVICES'] || 'all'
 const NEW_PASSWORD = 'the keys after a theft'
 const LIVE_TERMS = '/var/lib/cluster-os-live/live.txt'
+/** A backup holds the environments: 1.2 GiB with all services. */
+const BACKUP_MIB = 3000
 
 let shop: Workshop
 let started: Started
@@ -146,7 +148,7 @@ test('with ssh and scp, the operator adds a class, sets up a backup, and upgrade
   await laptop.scp(`ada@${at(2).ipv4}:links.csv .`)
   assert.match(await laptop.node.read('cat ~/links.csv'), /^"lise","Lise Meitner",.*#\S+/m)
   await untilThere(at(3), 'id lise')
-  await addDisk(at(2), 'usb', 500)
+  await addDisk(at(2), 'usb', BACKUP_MIB)
   assert.match(await operate(2, 'backup setup node2:/srv/usb/backup'), /backed up \d+ files/)
   await operate(2, 'upgrade newer.deb')
   for (const each of [1, 2, 3])
@@ -204,7 +206,7 @@ test('after all PCs are lost, a new cluster recovers the backup with the copy of
   await at(2).read('runuser -l lise -c "echo last words >thesis"')
   await operate(2, 'backup now', NEW_PASSWORD)
   await $`docker cp ${at(2).container}:/root/.cluster-os/room/recovery.json - | docker cp - ${at(4).container}:/root/room`
-  await addDisk(at(5), 'usb', 500)
+  await addDisk(at(5), 'usb', BACKUP_MIB)
   await $`docker exec ${at(2).container} tar -c /srv/usb/backup | docker exec -i ${at(5).container} tar -x -C /`
   for (const each of [2, 3]) await at(each).kill()
   const screen = welcome(at(5))
