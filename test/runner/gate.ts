@@ -26,7 +26,7 @@ export const STAGES: readonly Stage[] = [
     files: ['release/operate', 'release/logins'],
     lanes: 2,
   },
-  { name: 'stick', files: ['vm/setup', 'vm/image-root', 'vm/live-root', 'vm/ready-root'] },
+  { name: 'stick', files: ['vm/live-root', 'vm/ready-root', 'vm/image-root', 'vm/setup'] },
 ]
 
 /** What the gate has done so far, as it is stored between runs. */
