@@ -126,7 +126,8 @@ export class Desk {
     if (step.node === undefined) return ['bash', '-c', script]
     const node = this.#nodes.find(({ name }) => name === step.node)
     assert.ok(node, `${step.where}: there is no ${step.node}`)
-    return ['docker', 'exec', node.container, 'runuser', '-l', step.user, '-c', script]
+    const terminal = step.answers.length > 0 ? ['-it'] : []
+    return ['docker', 'exec', ...terminal, node.container, 'runuser', '-l', step.user, '-c', script]
   }
 
   /** The hosts of the examples become nodes, so that no step connects to anything else. */
