@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core'
 import { PASSWORD_FILE } from '../../../lab/services.ts'
 import type { Suite } from '../../harness.ts'
 import { choosePlace, inBrowser, logIn, stopNotebook } from '../browser.ts'
-import { untilThere } from '../wait.ts'
+import { until, untilThere } from '../wait.ts'
 import type { ServicesLab } from './lab.ts'
 
 const COURSE = '/shared/groups/botany'
@@ -60,8 +60,15 @@ async function deleteInLab(lab: ServicesLab, page: Page, other: Page): Promise<v
 async function deleteInVsCode(lab: ServicesLab, page: Page): Promise<void> {
   await page.goto(page.url().replace(/\/lab.*/, `/vscode/?folder=${HOME}/thesis`))
   const folder = page.locator('.explorer-item', { hasText: 'results' })
-  await folder.click({ button: 'right' })
-  await page.getByRole('menuitem', { name: 'Restore from Trash' }).hover()
+  const restore = page.getByRole('menuitem', { name: 'Restore from Trash' })
+  // VS Code shows the files before it has read its extensions, and an open menu does not change.
+  await until('the menu has the trash', async () => {
+    await page.keyboard.press('Escape')
+    await folder.click({ button: 'right' })
+    await page.getByRole('menuitem').first().waitFor()
+    return restore.isVisible()
+  })
+  await restore.hover()
   await page.keyboard.press('Enter')
   await page.getByText('The trash is empty.').first().waitFor()
   await folder.click()
