@@ -40,7 +40,8 @@ async function runStage({
   if (files.some((file) => file.startsWith('vm/'))) buildImage()
   const run = (file: string): Promise<Outcome> =>
     runFile(join(ROOT, 'test/lab', `${file}.test.ts`), {
-      limitSeconds: LAB_LIMIT_SECONDS,
+      // `use` alone takes an hour on a slow machine.
+      limitSeconds: 2 * LAB_LIMIT_SECONDS,
       showsTests: lanes === 1,
       env: { LAB: cluster ? LAB : '', CAMPAIGN: withCampaign.includes(file) ? '1' : '' },
     })
